@@ -1,7 +1,9 @@
 /** Runs of lab 05's solution and of its known-wrong variants, among three servers. */
-import { figure, type NodeView, script } from '#figure';
+import type { MessageMatch } from '#course';
+import { figure, filters, type NodeView, script } from '#figure';
 import * as raft from '#lab/05-raft-election';
 
+const { crash, restart, wait } = script;
 const { calm, cluster, timeout } = raft;
 
 /** Servers whose timeouts are fixed, so that the scenario decides which server campaigns when. */
@@ -28,7 +30,7 @@ const withLastEntry = (message: { type: string; term: number; lastLogTerm?: numb
     : label(message);
 
 /** Later than the end of any run here. */
-const late = { kind: 'deliver', delay: 1000 } as const;
+const late = (match: MessageMatch) => filters.delay(match, 1000);
 
 const lab05 = { lab: '05', test: 'first-election', state: roleAndTerm, label };
 
@@ -50,7 +52,7 @@ export const pausedLeader = figure({
   properties: [raft.stepsDown, raft.staleTermRefused, raft.electionSafety],
   world: calm(servers([150, 200, 400]), 420, {
     faults: [{ kind: 'pause', node: 's1', at: 170, for: 210 }],
-    network: { delay: 2, filters: [{ from: 's2', to: 's1', window: [170, 380], then: late }] },
+    network: { delay: 2, filters: [late({ from: 's2', to: 's1', window: [170, 380] })] },
   }),
   from: 's1 pauses',
   marks: [
@@ -67,13 +69,10 @@ export const forgottenVote = figure({
   world: calm(servers([150, 400, 200]), 210, {
     network: {
       delay: 2,
-      filters: [
-        { from: 's1', to: 's3', then: late },
-        { from: 's3', to: 's1', then: late },
-      ],
+      filters: [late({ from: 's1', to: 's3' }), late({ from: 's3', to: 's1' })],
     },
   }),
-  script: [script.wait(170), script.crash('s2'), script.wait(10), script.restart('s2')],
+  script: [wait(170), crash('s2'), wait(10), restart('s2')],
   state: withVote,
   breaks: 'election-safety',
   marks: [
@@ -98,7 +97,7 @@ export const starvedCandidate = figure({
     ),
     500,
   ),
-  script: [script.crash('s3')],
+  script: [crash('s3')],
   starts: true,
   state: withLog,
   label: withLastEntry,
@@ -115,7 +114,7 @@ export const starvedCandidate = figure({
 export const splitVote = figure({
   ...lab05,
   world: calm(cluster({}, {}, {}), 600, { network: { delay: 10 } }),
-  script: [script.crash('s3')],
+  script: [crash('s3')],
   state: withVote,
   hide: ['… is lost'],
   seed: 41,

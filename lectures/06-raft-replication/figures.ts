@@ -1,11 +1,11 @@
 /** The figures of chapter 06: the lab's solution and its known-wrong variants, in small scenarios. */
-import { figure, script } from '#figure';
+import { figure, filters, script } from '#figure';
 import * as raft from '#lab/06-raft-replication';
 import { termsOfLogs } from '../../labs/shared/raft/tests/picture.ts';
 import { label, logs, terms, termsAndLogs, withCommit, withHints } from './labels.ts';
 
-const { asks, cutOff, leads, put, reconnect, servers, settles, timeout } = raft;
-const { ask, crash, hold, may, wait } = script;
+const { asks, leads, put, servers, settles, timeout } = raft;
+const { ask, crash, heal, hold, isolate, may, restart, sends, wait } = script;
 
 const cluster = (until: number, ...setups: raft.Setup[]) => raft.calm(servers(setups), until);
 
@@ -15,7 +15,7 @@ const lab = { lab: '06', test: 'each-operation', state: logs, label };
 export const oneCommand = figure({
   ...lab,
   world: cluster(310, {}, {}, {}),
-  script: [...settles('s1'), hold({ to: 's3' }), ask('s1', put('ann', 1, 'a')), wait(10), script.releaseAll],
+  script: [settles('s1'), hold({ to: 's3' }), ask('s1', put('ann', 1, 'a')), wait(10), heal('late')],
   label: withCommit,
   from: 's1 is asked',
   marks: [
@@ -33,11 +33,11 @@ export const lateRequest = figure({
   breaks: 'matching-entries-kept',
   world: cluster(330, {}, {}),
   script: [
-    ...settles('s1'),
+    settles('s1'),
     hold({ to: 's2', nth: 2, type: 'appendEntries' }),
-    ...asks('s1', put('ann', 1, 'a')),
-    ...asks('s1', put('ann', 2, 'b')),
-    script.releaseAll,
+    asks('s1', put('ann', 1, 'a')),
+    asks('s1', put('ann', 2, 'b')),
+    heal('late'),
   ],
   from: 's1 is asked',
   marks: [
@@ -58,16 +58,16 @@ const upToC = {
   picture: termsOfLogs,
   script: [
     hold({ ...appends, to: ['s3', 's4', 's5'] }),
-    ...settles('s1'),
+    settles('s1'),
     crash('s1'),
-    ...reconnect,
+    heal(),
     hold(appends),
     leads('s5'),
     crash('s5'),
-    ...reconnect,
+    heal(),
     hold({ ...appends, to: ['s2', 's4'] }),
-    script.restart('s1'),
-    may(script.sends('s3', 's1', { type: 'appendReply', matchIndex: 2 }), 600),
+    restart('s1'),
+    may(sends('s3', 's1', { type: 'appendReply', matchIndex: 2 }), 600),
     hold(appends),
     wait(3),
   ],
@@ -76,7 +76,7 @@ const stepC = 's1 receives … matchIndex=2) from s3';
 
 export const figure8 = figure({
   ...upToC,
-  script: [...upToC.script, crash('s1'), ...reconnect, script.restart('s5'), leads('s5'), script.restart('s1')],
+  script: [upToC.script, crash('s1'), heal(), restart('s5'), leads('s5'), restart('s1')],
   marks: ['s2 receives … appends log[2]', 's5 receives … role=leader, term=3', stepC, 's5: timer heartbeat'],
   panels: ['(a)', '(b)', '(c)', '(d)'],
   never: ['… applied(index=2, term=2'],
@@ -84,7 +84,7 @@ export const figure8 = figure({
 
 export const figure8Committed = figure({
   ...upToC,
-  script: [...upToC.script, script.releaseAll, hold({ to: 's4' })],
+  script: [upToC.script, heal('late'), hold({ to: 's4' })],
   marks: [stepC, 's1 receives … commitIndex=3'],
   panels: ['(c)', '(e)'],
 });
@@ -99,12 +99,12 @@ const rivals = cluster(
 
 /** s1 wins term 4, and crashes when it hears that s2 has this index. */
 const copiesUpTo = (matchIndex: number) => [
-  ...cutOff('s3'),
-  may(script.sends('s2', 's1', { type: 'appendReply', matchIndex }), 300),
+  isolate('s3'),
+  may(sends('s2', 's1', { type: 'appendReply', matchIndex }), 300),
   hold({ from: 's1' }),
   wait(3),
   crash('s1'),
-  ...reconnect,
+  heal(),
   hold({ to: 's1' }),
 ];
 
@@ -177,8 +177,8 @@ export const repair = figure({
       delay: raft.DELAY,
       // Repair one follower at a time, and commit nothing until both are done.
       filters: [
-        { to: 's3', window: [0, 300], then: { kind: 'hold', until: 315 } },
-        { from: 's2', window: [213, 315], then: { kind: 'hold', until: 315 } },
+        filters.holdUntil({ to: 's3', window: [0, 300] }, 315),
+        filters.holdUntil({ from: 's2', window: [213, 315] }, 315),
       ],
     },
   }),

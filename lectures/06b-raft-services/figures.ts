@@ -3,8 +3,8 @@ import { type Figure, figure, script } from '#figure';
 import * as raft from '#lab/06-raft-replication';
 import { label, logs, terms, withRounds } from './labels.ts';
 
-const { append, asks, cutOff, leads, put, read, reconnect, settles, timeout } = raft;
-const { ask, crash, hold, restart, wait } = script;
+const { append, asks, leads, put, read, settles, timeout } = raft;
+const { ask, crash, heal, hold, isolate, restart, wait } = script;
 
 const cluster = (until: number, ...setups: raft.Setup[]) => raft.calm(raft.servers(setups), until);
 
@@ -20,7 +20,7 @@ const retry = {
   ...lab,
   world: cluster(700, {}, timeout(300), {}),
   script: [
-    ...settles('s1'),
+    settles('s1'),
     hold({ from: 's1', to: 's3' }),
     ask('s1', command),
     wait(3),
@@ -28,9 +28,9 @@ const retry = {
     hold({ to: 's1' }),
     leads('s2'),
     wait(10),
-    ...asks('s2', command),
+    asks('s2', command),
     wait(5),
-    ...asks('s2', read('bob', 1)),
+    asks('s2', read('bob', 1)),
   ],
   from: 's1 is asked',
   hide: ['appendReply … is lost'],
@@ -65,20 +65,20 @@ export const leaderDies = figure({
 
 const roles: NonNullable<Figure['state']> = ({ status }) => ({ role: status.role, term: status.term });
 
-const writesOld = [leads('s1'), wait(5), ...asks('s1', put('ann', 1, 'old')), wait(1)];
+const writesOld = [leads('s1'), wait(5), asks('s1', put('ann', 1, 'old')), wait(1)];
 
 /** s2 replaces s1 and overwrites the value. The partition ends just as Cy asks s1. */
 const deposed = {
   ...lab,
   world: cluster(450, {}, timeout(210), {}),
   script: [
-    ...writesOld,
-    ...cutOff('s1'),
+    writesOld,
+    isolate('s1'),
     leads('s2'),
     wait(5),
-    ...asks('s2', put('bob', 1, 'new')),
+    asks('s2', put('bob', 1, 'new')),
     wait(5),
-    ...reconnect,
+    heal(),
     ask('s1', read('cy', 1)),
   ],
   state: roles,
@@ -117,14 +117,14 @@ export const earlyRead = figure({
   keeps: ['state-machine-safety'],
   world: cluster(450, {}, { ...timeout(210), maxEntries: 1 }, {}),
   script: [
-    ...writesOld,
+    writesOld,
     hold({ from: 's1', to: 's3' }),
-    ...asks('s1', put('ann', 2, 'new')),
+    asks('s1', put('ann', 2, 'new')),
     crash('s1'),
     hold({ to: 's1' }),
     leads('s2'),
     wait(1),
-    ...asks('s2', read('cy', 1)),
+    asks('s2', read('cy', 1)),
   ],
   label: withRounds,
   from: 's1 is asked … seq=2',
@@ -142,7 +142,7 @@ export const followerRead = figure({
   breaks: 'linearizable',
   keeps: ['state-machine-safety'],
   world: cluster(240, {}, {}, {}),
-  script: [...writesOld, ...asks('s1', put('ann', 2, 'new')), wait(5), ask('s2', read('ann', 3))],
+  script: [writesOld, asks('s1', put('ann', 2, 'new')), wait(5), ask('s2', read('ann', 3))],
   from: 's1 is asked … seq=2',
   marks: [
     's2 receives … appends log[3]',
@@ -199,12 +199,12 @@ export const catchUp = figure({
   script: [
     leads('s1'),
     wait(5),
-    ...cutOff('s3'),
-    ...asks('s1', put('ann', 1, 'a')),
-    ...asks('s1', put('ann', 2, 'b')),
-    ...reconnect,
+    isolate('s3'),
+    asks('s1', put('ann', 1, 'a')),
+    asks('s1', put('ann', 2, 'b')),
+    heal(),
     wait(100),
-    ...asks('s1', put('ann', 3, 'c')),
+    asks('s1', put('ann', 3, 'c')),
   ],
   from: 's1 is asked … seq=2',
   marks: [

@@ -1,20 +1,20 @@
 import type { MessageFilter, MessageMatch } from '#course';
-import { type Figure, figure, type NodeId, script } from '#figure';
+import { type Figure, figure, filters, type NodeId, script } from '#figure';
 import { electionSafety, leaderCompleteness } from './safety.ts';
 import { type Message, nameOf, type Output, type Request, type Rules, Server, type Status } from './server.ts';
 
-const { ask, wait } = script;
+const { ask, crash, discard, heal, hold, release, wait } = script;
+const { delay, drop, holdUntil } = filters;
 
 /** `servers('13')` is s1 and s3. */
 const servers = (digits: string): NodeId[] => [...digits].map((digit) => `s${digit}`);
 const timeout = (server: NodeId) => ask(server, { type: 'timeout' });
 const write = (leader: NodeId, command: string) => ask(leader, { type: 'write', command });
 const change = (leader: NodeId, voters: string) => ask(leader, { type: 'change', voters: servers(voters) });
-const drop = (match: MessageMatch): MessageFilter => ({ ...match, then: { kind: 'drop' } });
 /** These messages arrive only after the picture has ended. */
-const late = (match: MessageMatch): MessageFilter => ({ ...match, then: { kind: 'hold', until: 490 } });
+const late = (match: MessageMatch) => holdUntil(match, 490);
 /** Copies of a message arrive in the order of the servers. */
-const inOrder = servers('12345').map((to, i): MessageFilter => ({ to, then: { kind: 'deliver', delay: 1 + i / 10 } }));
+const inOrder = servers('12345').map((to, i) => delay({ to }, 1 + i / 10));
 
 function label(it: Message | Request | Output): string {
   if (it.type === 'change') return `change ${nameOf([it.voters])}`;
@@ -92,18 +92,18 @@ export const rollBack = figure({
 export const promotedTooSoon = figure({
   ...cluster({ all: '1234', voters: '123', show: ['config', 'commit'] }),
   script: [
-    script.crash('s3'),
-    script.hold({ to: 's4' }),
+    crash('s3'),
+    hold({ to: 's4' }),
     ask('s1', { type: 'addLearner', server: 's4' }),
     wait(10),
     write('s1', 'x'),
     wait(10),
     change('s1', '1234'),
     wait(10),
-    script.discard({ to: 's4' }),
+    discard({ to: 's4' }),
     write('s1', 'y'),
     wait(370),
-    script.releaseAll,
+    heal('late'),
   ],
   hide: ['… is lost'],
   marks: [
@@ -192,14 +192,14 @@ export const halfCommits = figure({
 export const jointConsensus = figure({
   ...cluster({ all: '12345', voters: '123', rules: { several: 'joint' }, show: ['role', 'config', 'commit'] }),
   script: [
-    script.crash('s3'),
-    script.hold({ to: 's2' }),
+    crash('s3'),
+    hold({ to: 's2' }),
     change('s1', '345'),
     wait(10),
-    script.hold({ to: 's5' }),
-    script.release({ to: 's2' }),
+    hold({ to: 's5' }),
+    release({ to: 's2' }),
     wait(10),
-    script.releaseAll,
+    heal('late'),
   ],
   hide: ['… is lost'],
   marks: [

@@ -1,5 +1,5 @@
-import type { MessageFilter, MessageMatch } from '#course';
-import { type Figure, figure, Node, type NodeId, script } from '#figure';
+import type { MessageMatch } from '#course';
+import { type Figure, figure, filters, Node, type NodeId, script } from '#figure';
 import { Commander, OralLieutenant, type Message as OrderMessage, SignedLieutenant } from './generals.ts';
 import { type LastPhase, type Message, Replica } from './pbft.ts';
 import { agreement, validity } from './rules.ts';
@@ -18,8 +18,7 @@ class Liar extends Node<Message | OrderMessage, { lies: Lies }, never> {
 const misbehave = (liar: NodeId, lies: Lies) => ask(liar, { type: 'misbehave', lies });
 
 /** Copies of a message arrive in the order of the nodes. */
-const inOrder = (nodes: readonly NodeId[]) =>
-  nodes.map((to, place): MessageFilter => ({ to, then: { kind: 'deliver', delay: 1 + place / 10 } }));
+const inOrder = (nodes: readonly NodeId[]) => nodes.map((to, index) => filters.delay({ to }, 1 + index / 10));
 
 const label: NonNullable<Figure['label']> = (it) => {
   // A request's row starts with "asked".
@@ -82,7 +81,7 @@ const replicas = ['r0', 'r1', 'r2', 'r3'];
 /** What the faulty replica receives makes no difference, so it is not drawn. */
 function cluster(faulty: NodeId, lastPhase: LastPhase, lost: readonly MessageMatch[] = []): Omit<Figure, 'marks'> {
   const nodes = replicas.map((id) => ({ id, role: id === faulty ? 'faulty' : 'replica', options: { lastPhase } }));
-  const losses = lost.map((match): MessageFilter => ({ ...match, then: { kind: 'drop' } }));
+  const losses = lost.map(filters.drop);
   return {
     roles: { replica: Replica, faulty: Liar },
     world: { nodes, network: { delay: 1, filters: [...losses, ...inOrder(replicas)] }, until: 100 },
@@ -135,7 +134,7 @@ const changeView = [
 const prepareY: Message = { type: 'prepare', view: 1, value: 'y' };
 const replaceX = [
   misbehave('r0', { r2: proposeX, r3: proposeX }),
-  ...changeView,
+  changeView,
   ask('r1', { type: 'request', value: 'y' }),
   wait(5),
   misbehave('r0', { r1: prepareY, r2: prepareY }),
@@ -161,7 +160,7 @@ export const abandoned = figure({
 
 export const viewChange = figure({
   ...cluster('r0', 'commit', [laterMessagesToR3, { to: 'r1', type: ['prepare', 'commit'], window: [0, 7] }]),
-  script: [misbehave('r0', { r2: proposeX, r3: proposeX }), wait(5), misbehave('r0', { r3: commitX }), ...changeView],
+  script: [misbehave('r0', { r2: proposeX, r3: proposeX }), wait(5), misbehave('r0', { r3: commitX }), changeView],
   marks: [
     'r3 receives commit … execute(value=x)',
     'r1 receives view-change … value:x … from r2',

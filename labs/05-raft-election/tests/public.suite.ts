@@ -3,10 +3,11 @@
  * tests, which check the same rules with more schedules. Your servers are s1, s2, …, and the scripted ones are p1, p2,
  * ….
  */
-import { script, type Test, unscored } from '#course';
+import { script, type Test, times, unscored } from '#course';
 import * as raft from './index.ts';
 
-const { amongScripted, heartbeat, requestVote, says, times } = raft;
+const { crash, wait } = script;
+const { amongScripted, heartbeat, requestVote, says } = raft;
 
 export const publicTests: readonly Test[] = [
   // ── A. Terms and votes ────────────────────────────────────────────────────────────────────────────────────────────
@@ -24,16 +25,16 @@ export const publicTests: readonly Test[] = [
     ],
     world: amongScripted(3, 50),
     script: [
-      ...says('p1', requestVote(1)),
-      ...says('p2', requestVote(1)),
-      ...says('p1', requestVote(1)),
-      ...says('p2', requestVote(2)),
-      ...says('p2', heartbeat(2, 7)),
-      ...says('p1', heartbeat(1, 3)),
-      ...says('p2', requestVote(1)),
-      ...says('p1', heartbeat(3, 1)),
-      ...says('p2', requestVote(2)),
-      ...says('p2', raft.voteReply(4, false)),
+      says('p1', requestVote(1)),
+      says('p2', requestVote(1)),
+      says('p1', requestVote(1)),
+      says('p2', requestVote(2)),
+      says('p2', heartbeat(2, 7)),
+      says('p1', heartbeat(1, 3)),
+      says('p2', requestVote(1)),
+      says('p1', heartbeat(3, 1)),
+      says('p2', requestVote(2)),
+      says('p2', raft.voteReply(4, false)),
     ],
   }),
 
@@ -79,12 +80,12 @@ export const publicTests: readonly Test[] = [
     properties: [raft.noEarlyElection, raft.noLateElection],
     world: amongScripted(3, 5000),
     script: [
-      script.wait(120),
-      ...says('p1', requestVote(1), 120),
-      ...times(3, () => says('p1', heartbeat(1), 120)),
+      wait(120),
+      says('p1', requestVote(1), 120),
+      times(3, () => says('p1', heartbeat(1), 120)),
       raft.standsAgain('The leader fell silent'),
       raft.standsAgain('No server answered'),
-      script.crash('s1'),
+      crash('s1'),
     ],
   }),
 
@@ -98,7 +99,7 @@ export const publicTests: readonly Test[] = [
     ownRule: raft.staleLogRefused,
     properties: raft.logRules,
     world: amongScripted(3, 400, { term: 5, log: [1, 1, 3] }),
-    script: [[], [1, 1], [1, 1, 2, 2], [1, 1, 3], [1, 1, 3, 3], [1, 4], [1, 4, 4, 4]].flatMap((log, i) =>
+    script: [[], [1, 1], [1, 1, 2, 2], [1, 1, 3], [1, 1, 3, 3], [1, 4], [1, 4, 4, 4]].map((log, i) =>
       says('p1', requestVote(6 + i, log)),
     ),
   }),

@@ -1,5 +1,5 @@
 /**
- * `#lab/06-raft-replication`: the rules, worlds and script steps for replication. Most rules are built with
+ * `#lab/06-raft-replication`: the rules, worlds and script words for replication. Most rules are built with
  * `log-rule.ts`.
  */
 export * from '#lab/shared/raft';
@@ -23,10 +23,11 @@ export * from './rules/safety.ts';
 export { Backlog } from './rules/slowness.ts';
 export * from './rules/snapshots.ts';
 export type { Clients } from './worlds/clients.ts';
-export { INTERVAL, oldEntry, type Setup, servers, stormy, withClients } from './worlds/clusters.ts';
+export { INTERVAL, oldEntry, reliable, type Setup, servers, stormy, withClients } from './worlds/clusters.ts';
 export * from './worlds/crowd.ts';
 export { LARGE, promises, ranges } from './worlds/domain.ts';
 export * from './worlds/liberty-scenarios.ts';
+export * from './worlds/played-follower.ts';
 export * from './worlds/played-rival.ts';
 export * from './worlds/played-server.ts';
 export * from './worlds/played-world.ts';

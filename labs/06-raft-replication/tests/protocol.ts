@@ -1,15 +1,14 @@
 /** The protocol's roles, the rules that each part checks, and the builders for its tests. */
 import {
   type AnyProperty,
-  type Instruction,
   inherited,
   keptRules,
-  type NodePlan,
+  type PlannedWorld,
   type Protocol,
-  type RequestPlan,
   type Rule,
   record,
   roleOf,
+  type Script,
   script,
   Type,
   testsOf,
@@ -39,6 +38,8 @@ import * as replies from './rules/replies.ts';
 import * as safety from './rules/safety.ts';
 import { backlogCleared } from './rules/slowness.ts';
 import * as snapshots from './rules/snapshots.ts';
+
+const { crash, wait } = script;
 
 export const protocol: Protocol = {
   id: 'raft-replication',
@@ -136,21 +137,15 @@ function withSnapshots(...more: AnyProperty[]): AnyProperty[] {
   ];
 }
 
-interface Script {
+interface PartScenario {
   readonly id: string;
   readonly title: string;
-  /** Either a rule that the script's `expect` steps check, or a property whose goal the run must reach. */
-  readonly about: Rule | AnyProperty;
+  /** Either a rule that the script's `expect` instructions check, or a property whose goal the run must reach. */
+  readonly ownRule: Rule | AnyProperty;
   /** More properties whose goals it must reach. */
-  readonly also?: readonly AnyProperty[];
-  readonly nodes: readonly NodePlan[];
-  /** The message delay in ms. Default: `DELAY`. */
-  readonly delay?: number;
-  /** Requests that arrive at fixed times, while the script waits. */
-  readonly requests?: readonly RequestPlan[];
-  /** When the run ends even if the script has not, in ms. */
-  readonly until?: number;
-  readonly script: readonly Instruction[];
+  readonly properties?: readonly AnyProperty[];
+  readonly world: PlannedWorld;
+  readonly script: Script;
 }
 
 /** One rule may be several properties, each with a goal of its own. */
@@ -163,29 +158,16 @@ export function part(id: string, rules: readonly AnyProperty[], roles = protocol
   return {
     storm,
     modelCheck,
-    /**
-     * Links deliver every message in order, unless the script says otherwise. The scenario checks all safety properties
-     * so far.
-     */
-    scenario({
-      about,
-      also = [],
-      nodes,
-      delay = raft.DELAY,
-      requests = [],
-      until = 100_000,
-      script: instructions,
-      ...test
-    }: Script) {
-      const own = 'kind' in about && about.kind === 'always' ? [about, ...also] : also;
+    /** Besides its own rules, the scenario checks all safety properties so far. */
+    scenario({ properties = [], ...test }: PartScenario) {
+      const { ownRule, world } = test;
+      const own = 'kind' in ownRule && ownRule.kind === 'always' ? [ownRule, ...properties] : properties;
       const others = rules.filter((rule) => !own.some((it) => isFormOf(it, rule))).map(unscored);
       return scenario({
         ...test,
-        ownRule: about,
         properties: [...own, ...others],
-        world: raft.calm(nodes, until, { requests, network: { delay, fifo: true } }),
         // The final crashes are needed because a running cluster never falls silent.
-        script: [...instructions, script.wait(1), ...nodes.map(({ id }) => script.crash(id))],
+        script: [test.script, wait(1), world.plan.nodes.map(({ id }) => crash(id))],
       });
     },
   };

@@ -53,7 +53,7 @@ test('a later lab names the violated rule of lab 05, and its notes', async () =>
     ownRule: kept[0]!,
     properties: kept,
     world: raft.amongScripted(3, 50),
-    script: ['p1', 'p2'].flatMap((candidate) => raft.says(candidate, raft.requestVote(1))),
+    script: ['p1', 'p2'].map((candidate) => raft.says(candidate, raft.requestVote(1))),
   });
   const { files } = readProgram(lab, { kind: 'variant', id: 'votes-for-all' });
   const built = await buildProgram({ files, entries: entriesIn({ lab, public: [later], hidden: [] }) });

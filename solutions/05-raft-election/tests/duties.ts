@@ -2,9 +2,10 @@
  * The scenarios that `lab.json` lists under `duties`. Each checks only its duty's rule, so that no other violation ends
  * the run early, and waits long enough for a slow program.
  */
-import { type Instruction, script, type Test, typed } from '#course';
+import { type Script, script, type Test, times, typed } from '#course';
 import * as raft from '#lab/05-raft-election';
 
+const { ask, assume, crash, expect, sendsMatching, wait } = script;
 const { endsWhen, script: typedSteps } = typed<raft.RaftTypes>();
 
 /** The time that s1 has for its duty, in ms. */
@@ -18,15 +19,15 @@ const winsWithoutOne = (id: string, size: number): Test =>
     properties: [],
     world: raft.amongScripted(size, 3 * LIMIT),
     script: [
-      script.assume(script.sendsMatching({ from: 's1', type: 'requestVote' }), LIMIT, 's1 did not start an election.'),
-      script.wait(raft.ARRIVED),
-      ...raft.times(size - 2, (nth) => [script.ask(`p${nth}`, { to: 's1', message: raft.voteReply(1) })]),
-      script.expect(
+      assume(sendsMatching({ from: 's1', type: 'requestVote' }), LIMIT, 's1 did not start an election.'),
+      wait(raft.ARRIVED),
+      times(size - 2, (i) => ask(`p${i + 1}`, { to: 's1', message: raft.voteReply(1) })),
+      expect(
         raft.becomes('s1', 'leader'),
         LIMIT,
         `With its own, s1 was granted ${size - 1} of ${size} votes for term 1, but it does not become leader.`,
       ),
-      script.crash('s1'),
+      crash('s1'),
     ],
   });
 
@@ -45,7 +46,7 @@ function leaderCrashes(id: string, timeouts: readonly number[]): Test {
       up: nodes.map((it) => it.id).filter((it) => it !== leader),
       endsWhen: endsWhen({ holds: raft.isSettled, for: 0 }),
     }),
-    script: [script.wait(healAt - 1), script.crash(leader)],
+    script: [wait(healAt - 1), crash(leader)],
   });
 }
 
@@ -59,7 +60,7 @@ const candidateAhead = (id: string, log: readonly number[]): Test =>
     script: raft.says('p1', raft.requestVote(3, log)),
   });
 
-const leftAlone = (id: string, title: string, replies: readonly Instruction[]): Test =>
+const leftAlone = (id: string, title: string, replies: Script): Test =>
   raft.partD.scenario({
     id,
     title,
@@ -67,14 +68,14 @@ const leftAlone = (id: string, title: string, replies: readonly Instruction[]): 
     properties: [],
     world: raft.amongScripted(3, 2 * LIMIT, { checkQuorum: true }),
     script: [
-      ...raft.wins(1),
-      ...replies,
-      script.expect(
+      raft.wins(1),
+      replies,
+      expect(
         typedSteps.status('s1', (status) => status?.role !== 'leader'),
         LIMIT,
         `s1 was granted a majority of the votes. Then it heard nothing for ${LIMIT} ms, but did not become a follower.`,
       ),
-      script.crash('s1'),
+      crash('s1'),
     ],
   });
 
@@ -93,6 +94,6 @@ export const dutyTests: readonly Test[] = [
   leftAlone(
     'followers-fall-silent',
     'a leader’s followers answer once, and then fall silent',
-    ['p1', 'p2'].flatMap((peer) => raft.says(peer, raft.appendReply(1))),
+    ['p1', 'p2'].map((peer) => raft.says(peer, raft.appendReply(1))),
   ),
 ];

@@ -3,9 +3,10 @@
  * what happened to its timers. Storms reach some of these pairs only by luck, and their random timeouts obscure a wrong
  * reset.
  */
-import { type Instruction, type NodeId, script, type Test } from '#course';
+import { type NodeId, type Script, script, type Test } from '#course';
 import * as raft from '#lab/05-raft-election';
 
+const { crash, may, restart, wait } = script;
 const { appendReply, heartbeat, preVote, preVoteReply, requestVote, says, voteReply } = raft;
 
 /** The heartbeat interval, in ms. */
@@ -14,7 +15,7 @@ const INTERVAL = 50;
 interface Situation {
   readonly role: raft.Role;
   readonly term: number;
-  readonly steps: readonly Instruction[];
+  readonly steps: Script;
 }
 
 /**
@@ -23,11 +24,11 @@ interface Situation {
 function situations(term: number, { preVote: asksFirst, log }: raft.Setup): Situation[] {
   const asks = (type: 'requestVote' | 'preVote') => raft.asksForVotes(term + 1, type, INTERVAL);
   const timesOut = [
-    script.may(raft.becomes('s1', asksFirst ? 'preCandidate' : 'candidate'), 300),
+    may(raft.becomes('s1', asksFirst ? 'preCandidate' : 'candidate'), 300),
     asks(asksFirst ? 'preVote' : 'requestVote'),
   ];
-  const stands = asksFirst ? [...timesOut, ...says('p1', preVoteReply(term, term + 1)), asks('requestVote')] : timesOut;
-  const leads = [...stands, ...says('p1', voteReply(term + 1))];
+  const stands = asksFirst ? [timesOut, says('p1', preVoteReply(term, term + 1)), asks('requestVote')] : timesOut;
+  const leads = [stands, says('p1', voteReply(term + 1))];
   return [
     ...(asksFirst ? [{ role: 'preCandidate', term, steps: timesOut } as const] : []),
     { role: 'candidate', term: term + 1, steps: stands },
@@ -36,8 +37,8 @@ function situations(term: number, { preVote: asksFirst, log }: raft.Setup): Situ
     { role: 'follower', term, steps: says('p1', requestVote(term, log)) },
     { role: 'follower', term, steps: says('p1', heartbeat(term)) },
     { role: 'follower', term, steps: says('p1', heartbeat(term - 5)) },
-    { role: 'follower', term: term + 1, steps: [...stands, ...says('p1', heartbeat(term + 1))] },
-    { role: 'follower', term: term + 2, steps: [...leads, ...says('p1', appendReply(term + 2, false))] },
+    { role: 'follower', term: term + 1, steps: [stands, says('p1', heartbeat(term + 1))] },
+    { role: 'follower', term: term + 2, steps: [leads, says('p1', appendReply(term + 2, false))] },
   ];
 }
 
@@ -68,23 +69,23 @@ function messages(
 /** Each case has its own ten terms and its own boot. */
 function allCases(setup: raft.Setup) {
   const cases = situations(10, setup).flatMap((situation, s) => messages(situation, setup).map((_, m) => ({ s, m })));
-  const instructions = cases.flatMap(({ s, m }, nth) => {
+  const instructions = cases.map(({ s, m }, nth) => {
     const term = 10 * (nth + 1);
     const situation = situations(term, setup)[s]!; // both lists have the same length in every term
     const [from, message] = messages(situation, setup)[m]!;
     return [
-      ...says('p1', heartbeat(term)), // the only message whose term every design adopts
-      script.crash('s1'),
-      script.restart('s1'),
-      ...situation.steps,
-      script.wait(100),
-      ...says(from, message),
-      ...says('p2', requestVote(1), 260), // its answer shows what is stored
-      ...says('p2', voteReply(1, false)), // a server without timers has no other handler to judge
+      says('p1', heartbeat(term)), // the only message whose term every design adopts
+      crash('s1'),
+      restart('s1'),
+      situation.steps,
+      wait(100),
+      says(from, message),
+      says('p2', requestVote(1), 260), // its answer shows what is stored
+      says('p2', voteReply(1, false)), // a server without timers has no other handler to judge
     ];
   });
   const world = raft.amongScripted(3, 700 * cases.length, { heartbeatInterval: INTERVAL, ...setup });
-  return { world, script: [...instructions, script.crash('s1')] };
+  return { world, script: [instructions, crash('s1')] };
 }
 
 const title = 'a server in each role receives each message, with an older, equal and newer term';

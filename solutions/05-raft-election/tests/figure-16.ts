@@ -2,7 +2,17 @@
  * Figure 16 of the paper (§9.3): how long five servers are without a leader. The leader sends a heartbeat to all peers
  * simultaneously, and crashes within one heartbeat interval. Only two of the four survivors have logs that can win.
  */
-import { type Micros, micros, millisBetween, type Row, type Rule, statisticalTest, type Test, typed } from '#course';
+import {
+  filters,
+  type Micros,
+  micros,
+  millisBetween,
+  type Row,
+  type Rule,
+  statisticalTest,
+  type Test,
+  typed,
+} from '#course';
 import * as raft from '#lab/05-raft-election';
 
 const { fold } = typed<raft.RaftTypes>();
@@ -46,7 +56,7 @@ function row(max: number, runs: number, published: Row['published'], share?: num
     node: 'p1',
     request: { to: id, message: raft.heartbeat(1) },
   }));
-  const network = { delay: [0.3, 0.6], filters: [{ to: 'p1', then: { kind: 'drop' } }] } as const;
+  const network = { delay: [0.3, 0.6], filters: [filters.drop({ to: 'p1' })] } as const;
   const endsWhen = typed<raft.RaftTypes>().endsWhen({ holds: (statuses) => statuses.some(leads), for: 0 });
   return statisticalTest({
     id: `timeouts-150-${max}`,

@@ -1,7 +1,8 @@
 /** Lab 05, part C: servers that boot with different logs. */
-import { script, type Test, unscored, withOldMessages } from '#course';
+import { script, type Test, times, unscored, withOldMessages } from '#course';
 import * as raft from '#lab/05-raft-election';
 
+const { crash, wait } = script;
 const { partC, requestVote, says, timeout } = raft;
 
 /** The entry terms of followers (a) to (f) in Figure 7, and when each times out. The stalest goes first. */
@@ -23,7 +24,7 @@ export const logTests: readonly Test[] = [
     properties: [raft.leaderUpToDate, raft.logReported],
     world: raft.calm(raft.cluster(...figure7.map((it) => ({ ...it, term: 8 }))), 1500),
     // Without these two, (d) wins even among servers that reset their timers too often.
-    script: [script.wait(450), script.crash('s6'), script.crash('s1')],
+    script: [wait(450), crash('s6'), crash('s1')],
   }),
 
   partC.scenario({
@@ -32,7 +33,7 @@ export const logTests: readonly Test[] = [
     ownRule: raft.staleLogRefused,
     properties: [raft.staleLogRefused, raft.stepsDown, raft.noLateElection, raft.refusalKeepsTimer],
     world: raft.amongScripted(3, 600, { term: 2, log: [1, 2, 2] }),
-    script: raft.times(5, (nth) => says('p1', requestVote(2 + nth, [1, 2]), 90)),
+    script: times(5, (i) => says('p1', requestVote(3 + i, [1, 2]), 90)),
   }),
 
   partC.scenario({
@@ -41,7 +42,7 @@ export const logTests: readonly Test[] = [
     ownRule: raft.freshLogAccepted,
     properties: [raft.freshLogAccepted, raft.staleLogRefused],
     world: raft.amongScripted(3, 50, { term: 10, log: Array(12).fill(9) }),
-    script: [...says('p1', requestVote(11, [10])), ...says('p2', requestVote(12, [9, 9]))],
+    script: [says('p1', requestVote(11, [10])), says('p2', requestVote(12, [9, 9]))],
   }),
 
   partC.storm({

@@ -1,8 +1,9 @@
 /** Lab 05, part D: pre-vote, stickiness and the quorum check, and the network faults that they are designed for. */
-import { type NodeId, type PlannedWorld, script, type Test } from '#course';
+import { type NodeId, type PlannedWorld, script, type Test, times } from '#course';
 import * as raft from '#lab/05-raft-election';
 
-const { amongScripted, appendReply, heartbeat, partD, preVote, preVoteReply, requestVote, says, stands, times } = raft;
+const { may, wait } = script;
+const { amongScripted, appendReply, heartbeat, partD, preVote, preVoteReply, requestVote, says, stands } = raft;
 
 /**
  * s1, one of three servers, is elected after 200 ms. From 260 ms on, nothing goes from the first side to the second for
@@ -22,11 +23,11 @@ export const stableLeaderTests: readonly Test[] = [
     properties: [raft.preVoteAnswered],
     world: amongScripted(3, 50, { preVote: true, term: 3, log: [1, 2] }),
     script: [
-      ...says('p1', preVote(4, [1, 2])),
-      ...says('p2', preVote(4, [1, 2])),
-      ...says('p2', requestVote(4, [1, 2])),
-      ...[3, 4, 5, 9].flatMap((term) => says('p1', preVote(term, [1, 2]))),
-      ...says('p1', preVote(9, [1, 1, 1])),
+      says('p1', preVote(4, [1, 2])),
+      says('p2', preVote(4, [1, 2])),
+      says('p2', requestVote(4, [1, 2])),
+      [3, 4, 5, 9].map((term) => says('p1', preVote(term, [1, 2]))),
+      says('p1', preVote(9, [1, 1, 1])),
     ],
   }),
 
@@ -39,11 +40,11 @@ export const stableLeaderTests: readonly Test[] = [
     // Five servers say nothing. Without their votes, nobody could have led term 3 and appended p5's last entry.
     world: amongScripted(11, 50, { preVote: true, term: 2, log: [1, 2, 2] }),
     script: [
-      ...says('p1', preVote(3, [1, 2])),
-      ...says('p2', preVote(3, [1, 2, 2])),
-      ...says('p3', preVote(3, [1, 2, 2, 2])),
-      ...says('p4', preVote(3, [1, 1, 1, 1])),
-      ...says('p5', preVote(4, [1, 3])),
+      says('p1', preVote(3, [1, 2])),
+      says('p2', preVote(3, [1, 2, 2])),
+      says('p3', preVote(3, [1, 2, 2, 2])),
+      says('p4', preVote(3, [1, 1, 1, 1])),
+      says('p5', preVote(4, [1, 3])),
     ],
   }),
 
@@ -53,12 +54,7 @@ export const stableLeaderTests: readonly Test[] = [
     ownRule: raft.electionTimer,
     properties: [raft.noEarlyElection],
     world: amongScripted(3, 1500, { preVote: true, term: 5 }),
-    script: [
-      stands(5, 'preCandidate'),
-      script.wait(140),
-      ...times(2, () => says('p1', requestVote(5), 145)),
-      script.wait(450),
-    ],
+    script: [stands(5, 'preCandidate'), wait(140), times(2, () => says('p1', requestVote(5), 145)), wait(450)],
   }),
 
   /** etcd@d4471b2. */
@@ -73,24 +69,24 @@ export const stableLeaderTests: readonly Test[] = [
     script: [
       stands(5, 'preCandidate'),
       raft.asksForVotes(6, 'preVote'),
-      ...says('p3', raft.voteReply(5)),
-      ...says('p3', appendReply(5)),
-      ...times(2, () => says('p1', preVoteReply(5, 6))),
-      ...says('p2', preVoteReply(5, 6, false)),
-      ...says('p3', preVoteReply(4, 5)),
-      ...says('p4', preVoteReply(2, 6)),
+      says('p3', raft.voteReply(5)),
+      says('p3', appendReply(5)),
+      times(2, () => says('p1', preVoteReply(5, 6))),
+      says('p2', preVoteReply(5, 6, false)),
+      says('p3', preVoteReply(4, 5)),
+      says('p4', preVoteReply(2, 6)),
       raft.asksForVotes(6),
-      ...says('p3', preVoteReply(5, 6)),
-      ...says('p1', raft.voteReply(6)),
-      script.may(raft.becomes('s1', 'preCandidate'), 450),
+      says('p3', preVoteReply(5, 6)),
+      says('p1', raft.voteReply(6)),
+      may(raft.becomes('s1', 'preCandidate'), 450),
       // In a later term, it casts its real vote between two answers.
       raft.asksForVotes(7, 'preVote'),
-      ...says('p1', preVoteReply(8, 7, false)),
-      script.may(raft.becomes('s1', 'preCandidate'), 450),
+      says('p1', preVoteReply(8, 7, false)),
+      may(raft.becomes('s1', 'preCandidate'), 450),
       raft.asksForVotes(9, 'preVote'),
-      ...says('p1', preVoteReply(8, 9)),
-      ...says('p2', requestVote(8)),
-      ...says('p3', preVoteReply(8, 9)),
+      says('p1', preVoteReply(8, 9)),
+      says('p2', requestVote(8)),
+      says('p3', preVoteReply(8, 9)),
     ],
   }),
 
@@ -105,15 +101,15 @@ export const stableLeaderTests: readonly Test[] = [
     script: [
       stands(5, 'preCandidate'),
       raft.asksForVotes(6, 'preVote'),
-      ...says('p1', preVoteReply(5, 6, false), 260),
-      ...says('p1', preVoteReply(5, 6)),
+      says('p1', preVoteReply(5, 6, false), 260),
+      says('p1', preVoteReply(5, 6)),
       raft.asksForVotes(6),
       // From here on, s1 may or may not count the second answers.
-      ...[false, true].flatMap((granted) => says('p1', raft.voteReply(6, granted))),
-      ...says('p2', heartbeat(7)),
-      script.may(raft.becomes('s1', 'preCandidate'), 450),
+      [false, true].map((granted) => says('p1', raft.voteReply(6, granted))),
+      says('p2', heartbeat(7)),
+      may(raft.becomes('s1', 'preCandidate'), 450),
       raft.asksForVotes(8, 'preVote'),
-      ...[false, true].flatMap((granted) => says('p1', preVoteReply(7, 8, granted))),
+      [false, true].map((granted) => says('p1', preVoteReply(7, 8, granted))),
     ],
   }),
 
@@ -123,10 +119,10 @@ export const stableLeaderTests: readonly Test[] = [
     ownRule: raft.preVoteFirst,
     properties: [raft.preVoteFirst, raft.randomTimeouts, raft.wholeRange, ...raft.earlierParts],
     world: amongScripted(2, (raft.DRAWS + 2) * 1200, { ...raft.wideRange, preVote: true }),
-    script: times(raft.DRAWS + 1, (term) => [
-      script.may(raft.becomes('s1', 'preCandidate'), 2400),
-      raft.asksForVotes(term, 'preVote'),
-      ...says('p1', preVoteReply(term - 1, term)),
+    script: times(raft.DRAWS + 1, (i) => [
+      may(raft.becomes('s1', 'preCandidate'), 2400),
+      raft.asksForVotes(i + 1, 'preVote'),
+      says('p1', preVoteReply(i, i + 1)),
     ]),
   }),
 
@@ -136,7 +132,7 @@ export const stableLeaderTests: readonly Test[] = [
     ownRule: raft.leaderStickiness,
     properties: [raft.leaderStickiness],
     world: amongScripted(3, 600, { checkQuorum: true, heartbeatInterval: 20 }),
-    script: times(3, (nth) => [...says('p1', heartbeat(1), 180), ...says('p2', requestVote(1 + nth))]),
+    script: times(3, (i) => [says('p1', heartbeat(1), 180), says('p2', requestVote(2 + i))]),
   }),
 
   partD.scenario({
@@ -145,12 +141,7 @@ export const stableLeaderTests: readonly Test[] = [
     ownRule: raft.leaderStickiness,
     properties: [raft.leaderStickiness],
     world: amongScripted(3, 700, { checkQuorum: true }),
-    script: [
-      ...raft.wins(1),
-      ...says('p2', requestVote(2), 100),
-      ...says('p1', heartbeat(3), 150),
-      ...says('p2', requestVote(4)),
-    ],
+    script: [raft.wins(1), says('p2', requestVote(2), 100), says('p1', heartbeat(3), 150), says('p2', requestVote(4))],
   }),
 
   partD.scenario({
@@ -162,14 +153,10 @@ export const stableLeaderTests: readonly Test[] = [
     properties: [raft.checkQuorum],
     world: amongScripted(4, 1200, { checkQuorum: true, term: 1, heartbeatInterval: 100 }),
     script: [
-      ...raft.wins(2),
-      ...says('p2', raft.voteReply(2)),
-      ...says('p2', appendReply(2)),
-      ...times(5, () => [
-        ...says('p1', appendReply(2)),
-        ...says('p2', raft.voteReply(2)),
-        ...says('p2', appendReply(1), 145),
-      ]),
+      raft.wins(2),
+      says('p2', raft.voteReply(2)),
+      says('p2', appendReply(2)),
+      times(5, () => [says('p1', appendReply(2)), says('p2', raft.voteReply(2)), says('p2', appendReply(1), 145)]),
     ],
   }),
 

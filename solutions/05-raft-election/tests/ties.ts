@@ -1,5 +1,5 @@
 /** Lab 05: identical servers in a world without randomness, so that only their timeouts can break a tie. */
-import { symmetric, type Test, typed } from '#course';
+import { filters, symmetric, type Test, typed } from '#course';
 import * as raft from '#lab/05-raft-election';
 
 const { endsWhen } = typed<raft.RaftTypes>();
@@ -12,7 +12,7 @@ function tied(size: number, setup: raft.Setup = {}) {
   const healAt = 2 * TIMEOUT;
   const nodes = raft.cluster(...Array(size).fill({ electionTimeoutMax: TIMEOUT, ...setup }));
   const { plan } = raft.calm(nodes, healAt + raft.TIMEOUTS_MAX * TIMEOUT, {
-    network: { delay: raft.DELAY, filters: [{ type: 'voteReply', then: { kind: 'drop' } }] },
+    network: { delay: raft.DELAY, filters: [filters.drop({ type: 'voteReply' })] },
     healAt,
     endsWhen: endsWhen({ holds: raft.isSettled, for: 0 }),
   });

@@ -1,10 +1,11 @@
 /** Lab 05, part B: timeouts and heartbeats. */
-import { script, statisticalTest, type Test, toMillis, typed, unscored } from '#course';
+import { script, statisticalTest, type Test, times, toMillis, typed, unscored } from '#course';
 import * as raft from '#lab/05-raft-election';
 
+const { crash, may, pause, restart, resume, wait } = script;
 const { fold } = typed<raft.RaftTypes>();
 
-const { amongScripted, appendReply, becomes, heartbeat, partB, requestVote, says, times, wins } = raft;
+const { amongScripted, appendReply, becomes, heartbeat, partB, requestVote, says, wins } = raft;
 
 const stands = (status: raft.ElectionStatus | null): boolean => status?.role === 'candidate';
 
@@ -62,9 +63,9 @@ export const timerTests: readonly Test[] = [
     properties: [raft.noLateElection],
     world: amongScripted(5, 500),
     script: [
-      ...says('p1', requestVote(2)),
-      ...says('p1', heartbeat(2)),
-      ...times(3, () => [...says('p2', heartbeat(1)), ...says('p3', requestVote(2), 100)]),
+      says('p1', requestVote(2)),
+      says('p1', heartbeat(2)),
+      times(3, () => [says('p2', heartbeat(1)), says('p3', requestVote(2), 100)]),
     ],
   }),
 
@@ -75,14 +76,14 @@ export const timerTests: readonly Test[] = [
     properties: [unscored(raft.electionStarts)],
     world: amongScripted(3, 5000),
     script: [
-      ...wins(1),
-      ...times(3, () => says('p1', appendReply(1), 90)),
-      ...says('p2', appendReply(5, false), (raft.SILENCE + 1) * 200),
-      ...says('p1', appendReply(1)), // a server without timers has no other handler to judge
-      script.crash('s1'),
-      script.restart('s1'),
+      wins(1),
+      times(3, () => says('p1', appendReply(1), 90)),
+      says('p2', appendReply(5, false), (raft.SILENCE + 1) * 200),
+      says('p1', appendReply(1)), // a server without timers has no other handler to judge
+      crash('s1'),
+      restart('s1'),
       raft.standsAgain('No leader was heard after the restart'),
-      script.crash('s1'),
+      crash('s1'),
     ],
   }),
 
@@ -92,7 +93,7 @@ export const timerTests: readonly Test[] = [
     ownRule: raft.heartbeats,
     properties: [raft.heartbeats, raft.heartbeatsOnTime, raft.leaderStays, raft.fewMessages, raft.leaderInTheEnd],
     world: raft.calm(raft.cluster(raft.timeout(200), raft.timeout(400), raft.timeout(600)), 8000),
-    script: [script.crash('s3')],
+    script: [crash('s3')],
   }),
 
   partB.scenario({
@@ -101,7 +102,7 @@ export const timerTests: readonly Test[] = [
     ownRule: raft.fewMessages,
     properties: [raft.fewMessages, raft.heartbeats, raft.leaderStays],
     world: raft.calm(raft.cluster(...[600, 1200].map((ms) => ({ ...raft.timeout(ms), heartbeatInterval: 20 }))), 2000),
-    script: [script.may(becomes('s1', 'leader'), 1200), script.pause('s1'), script.wait(400), script.resume('s1')],
+    script: [may(becomes('s1', 'leader'), 1200), pause('s1'), wait(400), resume('s1')],
   }),
 
   partB.storm({

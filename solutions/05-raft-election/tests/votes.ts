@@ -1,9 +1,9 @@
 /** Lab 05, part A: hand-written schedules. None of them needs a leader to send heartbeats. */
-import { type AnyProperty, script, type Test, withSubstitutes } from '#course';
+import { type AnyProperty, script, type Test, times, withSubstitutes } from '#course';
 import * as raft from '#lab/05-raft-election';
 
-const { amongScripted, appendReply, heartbeat, partA, requestVote, says, stands, times, voteReply, wins } = raft;
-const { crash, restart } = script;
+const { amongScripted, appendReply, heartbeat, partA, requestVote, says, stands, voteReply, wins } = raft;
+const { crash, expect, hold, may, pause, release, restart, resume, wait } = script;
 
 const about = (ownRule: AnyProperty, ...others: AnyProperty[]) => ({ ownRule, properties: [ownRule, ...others] });
 
@@ -14,7 +14,7 @@ const clusterOf = (size: number, name: string): Test =>
     ...about(raft.electedByMajority, raft.majorityWins),
     world: amongScripted(size, 500),
     script:
-      size === 1 ? [] : [stands(1), raft.asksForVotes(1), ...times(size - 1, (nth) => says(`p${nth}`, voteReply(1)))],
+      size === 1 ? [] : [stands(1), raft.asksForVotes(1), times(size - 1, (i) => says(`p${i + 1}`, voteReply(1)))],
   });
 
 export const voteScenarios: readonly Test[] = [
@@ -31,7 +31,7 @@ export const voteScenarios: readonly Test[] = [
         ['s1', first, second, 'p3'].map((id) => raft.server(id, raft.timeout(200))),
         500,
       ),
-      script: [stands(1), raft.asksForVotes(1), ...says(first, voteReply(1)), ...says(second, voteReply(1))],
+      script: [stands(1), raft.asksForVotes(1), says(first, voteReply(1)), says(second, voteReply(1))],
     });
   }),
 
@@ -42,12 +42,12 @@ export const voteScenarios: readonly Test[] = [
     ...about(raft.electionSafety, raft.electedByMajority),
     world: raft.calm(raft.cluster(raft.timeout(200), raft.timeout(300), raft.timeout(1200)), 800),
     script: [
-      script.hold({ from: 's1', to: 's3' }),
-      script.hold({ to: 's1' }),
+      hold({ from: 's1', to: 's3' }),
+      hold({ to: 's1' }),
       stands(1),
-      script.hold({ from: 's1' }),
-      script.may(raft.becomes('s1', 'candidate', 2), 450),
-      script.release({ type: 'voteReply' }),
+      hold({ from: 's1' }),
+      may(raft.becomes('s1', 'candidate', 2), 450),
+      release({ type: 'voteReply' }),
     ],
   }),
 
@@ -57,7 +57,7 @@ export const voteScenarios: readonly Test[] = [
     title: 'a server votes, hears from the winner, and is asked by a rival in the same term',
     ...about(raft.oneVotePerTerm),
     world: amongScripted(3, 50),
-    script: [...says('p1', requestVote(1)), ...says('p1', heartbeat(1)), ...says('p2', requestVote(1))],
+    script: [says('p1', requestVote(1)), says('p1', heartbeat(1)), says('p2', requestVote(1))],
   }),
 
   partA.scenario({
@@ -68,17 +68,17 @@ export const voteScenarios: readonly Test[] = [
     script: [
       stands(1),
       raft.asksForVotes(1),
-      ...says('p1', voteReply(1)),
-      script.may(raft.becomes('s1', 'candidate', 2), 450),
+      says('p1', voteReply(1)),
+      may(raft.becomes('s1', 'candidate', 2), 450),
       raft.asksForVotes(2),
-      ...says('p2', voteReply(1)),
-      ...says('p3', voteReply(2)),
-      ...says('p4', voteReply(1)),
-      ...says('p4', voteReply(2)),
+      says('p2', voteReply(1)),
+      says('p3', voteReply(2)),
+      says('p4', voteReply(1)),
+      says('p4', voteReply(2)),
       crash('s1'),
       restart('s1'),
-      ...says('p3', voteReply(2)),
-      ...says('p4', voteReply(2)),
+      says('p3', voteReply(2)),
+      says('p4', voteReply(2)),
     ],
   }),
 
@@ -90,9 +90,9 @@ export const voteScenarios: readonly Test[] = [
     script: [
       stands(1),
       raft.asksForVotes(1),
-      ...times(3, () => [...says('p1', voteReply(1)), ...says('p2', voteReply(1, false))]),
-      ...says('p2', requestVote(1)),
-      ...says('p3', voteReply(1)),
+      times(3, () => [says('p1', voteReply(1)), says('p2', voteReply(1, false))]),
+      says('p2', requestVote(1)),
+      says('p3', voteReply(1)),
     ],
   }),
 
@@ -105,14 +105,14 @@ export const voteScenarios: readonly Test[] = [
       stands(1),
       crash('s1'),
       restart('s1'),
-      ...says('p1', requestVote(1)),
-      ...says('p1', heartbeat(2)),
+      says('p1', requestVote(1)),
+      says('p1', heartbeat(2)),
       crash('s1'),
       restart('s1'),
-      ...says('p1', requestVote(9)),
+      says('p1', requestVote(9)),
       crash('s1'),
       restart('s1'),
-      ...says('p2', requestVote(9)),
+      says('p2', requestVote(9)),
     ],
   }),
 
@@ -124,16 +124,16 @@ export const voteScenarios: readonly Test[] = [
     script: [
       stands(1),
       raft.asksForVotes(1),
-      ...says('p2', heartbeat(1)),
-      script.may(raft.becomes('s1', 'candidate', 2), 450),
+      says('p2', heartbeat(1)),
+      may(raft.becomes('s1', 'candidate', 2), 450),
       raft.asksForVotes(2),
-      ...says('p2', heartbeat(1)),
-      ...says('p1', voteReply(2)),
-      ...says('p2', voteReply(1, false)),
-      ...says('p2', appendReply(9, false)),
-      ...says('p2', requestVote(10)),
-      ...says('p2', heartbeat(10)),
-      ...says('p1', voteReply(11, false)),
+      says('p2', heartbeat(1)),
+      says('p1', voteReply(2)),
+      says('p2', voteReply(1, false)),
+      says('p2', appendReply(9, false)),
+      says('p2', requestVote(10)),
+      says('p2', heartbeat(10)),
+      says('p1', voteReply(11, false)),
     ],
   }),
 
@@ -144,12 +144,12 @@ export const voteScenarios: readonly Test[] = [
     properties: [raft.electedByMajority],
     world: amongScripted(3, 1200),
     script: [
-      ...wins(1),
-      script.pause('s1'),
-      script.wait(500),
-      ...says('p2', heartbeat(3)),
-      script.resume('s1'),
-      script.expect(
+      wins(1),
+      pause('s1'),
+      wait(500),
+      says('p2', heartbeat(3)),
+      resume('s1'),
+      expect(
         raft.becomes('s1', 'follower', 3),
         10,
         's1 resumed and heard from the leader of term 3, but did not follow it.',

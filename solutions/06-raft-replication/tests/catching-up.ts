@@ -1,13 +1,13 @@
 /** Lab 06, part B: crashes, and followers that are behind. */
-import { type Instruction, script, type Test } from '#course';
+import { type Instruction, type Script, script, type Test, times } from '#course';
 import * as raft from '#lab/06-raft-replication';
 import { secondReign, wins } from './appends.ts';
 import { crashesInTurn } from './crashes-in-turn.ts';
 import { leadsAgain, longOutage, repairLost, repairUnderLoad } from './long-stories.ts';
 import { randomLogs } from './random-logs.ts';
 
-const { commits, leads, mustApply, partB, put, REPAIR, servers, settles, times } = raft;
-const { ask, wait } = script;
+const { commits, leads, mustApply, partB, put, REPAIR, servers, settles } = raft;
+const { ask, crash, heal, hold, isolate, may, reboot, release, restart, wait } = script;
 
 const command = put('ann', 1, 'a');
 
@@ -17,19 +17,21 @@ function repair(id: string, title: string, leader: number[], follower: number[],
   return partB.scenario({
     id,
     title,
-    about: raft.followerRepaired,
-    also: [raft.fewRoundTrips],
-    nodes: servers(
-      [
-        { term, log: leader, maxEntries, ...raft.timeout(1000) },
-        { term, log: follower },
-      ],
-      1,
+    ownRule: raft.followerRepaired,
+    properties: [raft.fewRoundTrips],
+    world: raft.reliable(
+      servers(
+        [
+          { term, log: leader, maxEntries, ...raft.timeout(1000) },
+          { term, log: follower },
+        ],
+        1,
+      ),
     ),
     script: [
-      script.may(raft.becomes('s1', 'candidate'), 1100),
+      may(raft.becomes('s1', 'candidate'), 1100),
       raft.asksForVotes(term + 1),
-      ...raft.says('p1', raft.voteReply(term + 1)),
+      raft.says('p1', raft.voteReply(term + 1)),
       ask('s1', command),
       mustApply('s2', command, REPAIR),
     ],
@@ -49,14 +51,15 @@ const figure7 = {
 const each = (count: number, ...terms: number[]): number[] => terms.flatMap((term) => Array(count).fill(term));
 
 /** More commands than fit in a typical request window. */
-const busy = (id: string, what: string, mix: Instruction, healing: readonly Instruction[]): Test =>
+const busy = (id: string, what: string, mix: Instruction, healing: Script): Test =>
   partB.scenario({
     id,
     title: `${what} while the others commit 300 commands`,
-    about: raft.followerRepaired,
-    nodes: servers([{}, {}, {}]),
-    requests: raft.stream(300, 401, 5, (client) => put(client, 1, 'a')),
-    script: [wait(400), mix, wait(1600), ...healing, ask('s1', command), mustApply('s3', command, REPAIR)],
+    ownRule: raft.followerRepaired,
+    world: raft.reliable(servers([{}, {}, {}]), {
+      requests: raft.stream(300, 401, 5, (client) => put(client, 1, 'a')),
+    }),
+    script: [wait(400), mix, wait(1600), healing, ask('s1', command), mustApply('s3', command, REPAIR)],
   });
 
 const leader = raft.scriptedLeader('p1', 2, [1, 2, 2, 2]);
@@ -65,32 +68,33 @@ export const catchUpTests: readonly Test[] = [
   partB.scenario({
     id: 'crash-after-reply',
     title: 'a follower restarts after each of three requests (one that does not match, one that conflicts, a new one)',
-    about: raft.durableBeforeReply,
-    also: [raft.conflictHints],
-    nodes: servers([{ term: 2, log: [1, 1] }], 2),
-    script: [leader.sends(2, 2), leader.sends(1, 2, 1), leader.sends(2, 4, 2), leader.sends(4, 4, 4)].flatMap(
-      (sends) => [...sends, ...raft.reboots('s1')],
-    ),
+    ownRule: raft.durableBeforeReply,
+    properties: [raft.conflictHints],
+    world: raft.reliable(servers([{ term: 2, log: [1, 1] }], 2)),
+    script: [leader.sends(2, 2), leader.sends(1, 2, 1), leader.sends(2, 4, 2), leader.sends(4, 4, 4)].map((sends) => [
+      sends,
+      reboot('s1'),
+    ]),
   }),
 
   partB.scenario({
     id: 'restart-with-stale-tail',
     title: 'a follower with stale entries hears how far the leader has committed; then it votes, and restarts',
-    about: raft.followerCommit,
-    nodes: servers([{ term: 2, log: [1, 1, 1] }], 2),
+    ownRule: raft.followerCommit,
+    world: raft.reliable(servers([{ term: 2, log: [1, 1, 1] }], 2)),
     script: [
-      ...leader.sends(1, 1, 4),
-      ...raft.says('p2', raft.requestVote(3, [1, 2, 2, 2])), // the vote makes earlier lazy writes durable
-      ...raft.reboots('s1'),
-      ...raft.scriptedLeader('p2', 3, [1, 2, 2, 2]).sends(1, 4, 4),
+      leader.sends(1, 1, 4),
+      raft.says('p2', raft.requestVote(3, [1, 2, 2, 2])), // the vote makes earlier lazy writes durable
+      reboot('s1'),
+      raft.scriptedLeader('p2', 3, [1, 2, 2, 2]).sends(1, 4, 4),
     ],
   }),
 
   partB.scenario({
     id: 'crashes-while-replacing',
     title: 'a follower receives committed entries that conflict with its own, and crashes after each effect in turn',
-    about: raft.durableBeforeReply,
-    nodes: servers([{}], 2),
+    ownRule: raft.durableBeforeReply,
+    world: raft.reliable(servers([{}], 2)),
     script: crashesInTurn((current, deposed, last) => [
       deposed.sends(last - 4, last),
       current.sends(last - 4, last - 2, last),
@@ -100,26 +104,28 @@ export const catchUpTests: readonly Test[] = [
   partB.scenario({
     id: 'power-cut',
     title: 'a bare majority commits a command; all restart, and the leader wins with the server that was missing',
-    about: raft.durableBeforeCommit,
-    nodes: servers([{}, {}, {}]),
+    ownRule: raft.durableBeforeCommit,
+    world: raft.reliable(servers([{}, {}, {}])),
     script: [
-      ...raft.cutOff('s3'),
-      ...settles('s1'),
-      ...commits('s1', command),
-      ...raft.reconnect,
-      ...raft.cutOff('s2'),
-      ...raft.reboots('s1', 's2', 's3'),
+      isolate('s3'),
+      settles('s1'),
+      commits('s1', command),
+      heal(),
+      isolate('s2'),
+      reboot('s1'),
+      reboot('s2'),
+      reboot('s3'),
       leads('s1'),
-      ...commits('s1', put('bob', 1, 'b')),
+      commits('s1', put('bob', 1, 'b')),
     ],
   }),
 
   partB.scenario({
     id: 'shorter-log-leads-again',
     title: 'a leader’s last entries are replaced; it leads again, and commits with a bare majority',
-    about: raft.durableBeforeCommit,
-    nodes: servers([{}, raft.timeout(400), {}]),
-    script: [...leadsAgain([]), ...commits('s1', command)],
+    ownRule: raft.durableBeforeCommit,
+    world: raft.reliable(servers([{}, raft.timeout(400), {}])),
+    script: [leadsAgain([]), commits('s1', command)],
   }),
 
   secondReign(
@@ -128,23 +134,23 @@ export const catchUpTests: readonly Test[] = [
     {
       part: partB,
       isLate: true,
-      between: raft.reboots('s1'),
+      between: reboot('s1'),
     },
   ),
 
   partB.scenario({
     id: 'acknowledged-and-replaced',
     title: 'a server leads again; its follower has acknowledged entries that an intervening leader has replaced',
-    about: raft.followerRepaired,
-    nodes: servers([{}, {}, {}], 2),
+    ownRule: raft.followerRepaired,
+    world: raft.reliable(servers([{}, {}, {}], 2)),
     script: [
-      script.hold({ type: 'requestVote', to: ['s1', 's2', 's3'] }),
-      script.hold({ to: 's3', where: raft.isOfTerm(1) }),
-      ...wins(1),
-      ...raft.tries('s1', put('bob', 1, 'b')),
+      hold({ type: 'requestVote', to: ['s1', 's2', 's3'] }),
+      hold({ to: 's3', where: raft.isOfTerm(1) }),
+      wins(1),
+      raft.tries('s1', put('bob', 1, 'b')),
       ask('p1', { to: 's2', message: raft.messagesOf(2, [2]).append(0, 1) }),
-      ...raft.says('p1', raft.heartbeat(2)),
-      ...wins(3),
+      raft.says('p1', raft.heartbeat(2)),
+      wins(3),
       ask('s1', command),
       mustApply('s2', command, REPAIR),
     ],
@@ -153,23 +159,24 @@ export const catchUpTests: readonly Test[] = [
   partB.scenario({
     id: 'replies-to-lost-entries',
     title: 'a leader crashes after sending its first entries; it wins again, and only then receives the replies',
-    about: raft.durableBeforeCommit,
-    nodes: servers([{}, {}, {}]),
+    ownRule: raft.durableBeforeCommit,
+    world: raft.reliable(servers([{}, {}, {}])),
     script: [
-      script.hold({ type: 'appendReply' }),
-      script.hold({ type: 'appendEntries', to: 's3' }),
+      hold({ type: 'appendReply' }),
+      hold({ type: 'appendEntries', to: 's3' }),
       leads('s1'),
       ask('s1', put('bob', 1, 'b')),
       wait(raft.DELAY + 1),
-      script.hold({ type: 'appendEntries' }),
-      ...raft.reboots('s1', 's3'),
+      hold({ type: 'appendEntries' }),
+      reboot('s1'),
+      reboot('s3'),
       leads('s1'),
       ask('s1', command),
       wait(1),
-      script.release({ type: 'appendReply' }),
+      release({ type: 'appendReply' }),
       wait(raft.MOMENT),
-      ...raft.reconnect,
-      script.may(raft.applies('s1', command), raft.PATIENCE),
+      heal(),
+      may(raft.applies('s1', command), raft.PATIENCE),
     ],
   }),
 
@@ -177,44 +184,45 @@ export const catchUpTests: readonly Test[] = [
     id: 'refusals-of-an-earlier-term',
     title:
       'a leader restarts after a long term, and wins again; a follower that is behind refuses its old requests first',
-    about: raft.followerRepaired,
-    nodes: servers([{}, {}]),
+    ownRule: raft.followerRepaired,
+    world: raft.reliable(servers([{}, {}])),
     script: [
-      ...settles('s1'),
+      settles('s1'),
       wait(3 * REPAIR),
-      script.hold({ type: 'appendEntries' }),
-      ...times(4, (nth) => [ask('s1', put(`c${nth}`, 1, 'b'))]),
+      hold({ type: 'appendEntries' }),
+      times(4, (i) => ask('s1', put(`c${i + 1}`, 1, 'b'))),
       wait(raft.INTERVAL),
-      ...raft.reboots('s1', 's2'),
+      reboot('s1'),
+      reboot('s2'),
       leads('s1'),
-      script.releaseAll,
+      heal('late'),
       ask('s1', command),
       mustApply('s2', command, REPAIR),
     ],
   }),
 
-  busy('busy-outage', 'a follower is down', script.crash('s3'), [script.restart('s3')]),
-  busy('busy-and-unheard', 'the replies of a follower are lost', script.hold({ from: 's3' }), raft.reconnect),
+  busy('busy-outage', 'a follower is down', crash('s3'), [restart('s3')]),
+  busy('busy-and-unheard', 'the replies of a follower are lost', hold({ from: 's3' }), heal()),
 
   partB.scenario({
     id: 'long-outage',
     title: 'a follower misses three commands, and is down for almost a minute',
-    about: raft.followerRepaired,
-    nodes: servers([{}, {}, {}]),
+    ownRule: raft.followerRepaired,
+    world: raft.reliable(servers([{}, {}, {}])),
     script: longOutage,
   }),
 
   partB.scenario({
     id: 'lost-entries',
     title: 'the entries for a follower are lost twice, and election timeouts are very long',
-    about: raft.followerRepaired,
+    ownRule: raft.followerRepaired,
     ...repairLost(),
   }),
 
   partB.scenario({
     id: 'repair-under-commands',
     title: 'a follower returns while commands keep arriving',
-    about: raft.followerRepaired,
+    ownRule: raft.followerRepaired,
     ...repairUnderLoad((client) => put(client, 1, 'a')),
   }),
 

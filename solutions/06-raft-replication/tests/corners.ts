@@ -1,9 +1,9 @@
 /** What random faults rarely reach: a tie, a second fault during a repair, and operations with nothing to do. */
-import { script, type Test, unscored } from '#course';
+import { script, type Test, times, unscored } from '#course';
 import * as raft from '#lab/06-raft-replication';
 
-const { asks, cas, catchesUp, commits, EVENTUALLY, put, read, reboots, says, servers, settles, timeout, tries } = raft;
-const { ask, crash, may, restart, sends, wait } = script;
+const { asks, cas, catchesUp, commits, EVENTUALLY, put, read, says, servers, settles, timeout, tries } = raft;
+const { ask, crash, heal, hold, isolate, may, reboot, restart, sends, wait } = script;
 
 const command = put('bob', 1, 'b');
 
@@ -20,20 +20,20 @@ export const cornerTests: readonly Test[] = [
   raft.partA.scenario({
     id: 'identical-servers',
     title: 'two identical servers boot at the same instant, and their first elections fail',
-    about: { ...raft.electionKept().liveness, cause: [raft.sameTimeouts] },
-    nodes: servers([raft.tiedTimeouts, raft.tiedTimeouts]),
+    ownRule: { ...raft.electionKept().liveness, cause: [raft.sameTimeouts] },
+    world: raft.reliable(servers([raft.tiedTimeouts, raft.tiedTimeouts])),
     script: raft.breaksTie,
   }),
 
   raft.partB.scenario({
     id: 'follower-dies-during-repair',
     title: 'a follower with stale entries crashes after its first refusal, and again after its first acknowledgement',
-    about: raft.followerRepaired,
-    nodes: staleThird,
+    ownRule: raft.followerRepaired,
+    world: raft.reliable(staleThird),
     script: [
       raft.leads('s1'),
       ask('s1', command),
-      ...[false, true].flatMap((success) => [
+      [false, true].map((success) => [
         may(sends('s3', 's1', { type: 'appendReply', success }), raft.REPAIR),
         crash('s3'),
         wait(raft.INTERVAL + raft.MOMENT),
@@ -47,8 +47,8 @@ export const cornerTests: readonly Test[] = [
     id: 'leader-dies-during-repair',
     title:
       'a leader crashes when it has begun to replace a follower’s stale entries; its successor needs that follower',
-    about: raft.followerRepaired,
-    nodes: staleThird,
+    ownRule: raft.followerRepaired,
+    world: raft.reliable(staleThird),
     script: [
       may(sends('s3', 's1', { type: 'appendReply', success: true }), raft.REPAIR),
       crash('s1'),
@@ -61,17 +61,17 @@ export const cornerTests: readonly Test[] = [
   raft.partC.scenario({
     id: 'read-behind-a-write',
     title: 'a write waits at a leader that is cut off, and a read follows it; the majority goes on without that write',
-    about: raft.clientsAnswered,
-    nodes: servers([{}, timeout(400), {}]),
+    ownRule: raft.clientsAnswered,
+    world: raft.reliable(servers([{}, timeout(400), {}])),
     script: [
-      ...settles('s1'),
-      ...asks('s1', put('ann', 1, 'a')),
-      ...raft.cutOff('s1'),
-      ...tries('s1', command),
-      ...tries('s1', read('cy', 1)),
-      ...reboots('s3'),
-      ...settles('s2'),
-      ...asks('s2', put('dee', 1, 'd', 'y')),
+      settles('s1'),
+      asks('s1', put('ann', 1, 'a')),
+      isolate('s1'),
+      tries('s1', command),
+      tries('s1', read('cy', 1)),
+      reboot('s3'),
+      settles('s2'),
+      asks('s2', put('dee', 1, 'd', 'y')),
       ask('s2', read('dee', 2)),
       raft.someoneReplies(read('dee', 2)),
     ],
@@ -80,50 +80,50 @@ export const cornerTests: readonly Test[] = [
   raft.partC.scenario({
     id: 'read-after-a-restart',
     title: 'a lone server applies a single command and restarts; a client reads what it wrote',
-    about: raft.linearizable,
-    nodes: servers([{}]),
+    ownRule: raft.linearizable,
+    world: raft.reliable(servers([{}])),
     script: [
-      ...settles('s1'),
-      ...asks('s1', command),
-      ...reboots('s1'),
-      ...settles('s1'),
-      ...asks('s1', put('cy', 1, 'c', 'y')),
-      ...asks('s1', read('bob', 2)),
+      settles('s1'),
+      asks('s1', command),
+      reboot('s1'),
+      settles('s1'),
+      asks('s1', put('cy', 1, 'c', 'y')),
+      asks('s1', read('bob', 2)),
     ],
   }),
 
   raft.partC.scenario({
     id: 'cas-behind-a-write',
     title: 'two clients try to create the same key with cas, the second while the first is being replicated',
-    about: raft.storeOperations,
-    nodes: servers([{}, {}]),
+    ownRule: raft.storeOperations,
+    world: raft.reliable(servers([{}, {}])),
     script: [
-      ...settles('s1'),
-      ...asks('s1', put('cy', 1, 'c', 'y')),
-      script.hold({ to: 's2' }),
-      ...tries('s1', cas('ann', 1, '', 'a')),
-      ...tries('s1', cas('bob', 1, '', 'b')),
-      script.releaseAll,
+      settles('s1'),
+      asks('s1', put('cy', 1, 'c', 'y')),
+      hold({ to: 's2' }),
+      tries('s1', cas('ann', 1, '', 'a')),
+      tries('s1', cas('bob', 1, '', 'b')),
+      heal('late'),
       wait(raft.PATIENCE),
-      ...asks('s1', read('cy', 2)),
+      asks('s1', read('cy', 2)),
     ],
   }),
 
   raft.partD.scenario({
     id: 'both-die-after-a-snapshot',
     title: 'a follower needs a snapshot and then restarts, and its leader crashes; the successor needs that follower',
-    about: raft.earlierRules.liveness,
-    nodes: servers([{}, timeout(400), {}].map((it) => ({ ...it, compactAfter: 1 }))),
+    ownRule: raft.earlierRules.liveness,
+    world: raft.reliable(servers([{}, timeout(400), {}].map((it) => ({ ...it, compactAfter: 1 })))),
     script: [
       crash('s3'),
-      ...settles('s1'),
-      ...raft.times(5, (seq) => commits('s1', put('ann', seq, 'a'))),
+      settles('s1'),
+      times(5, (i) => commits('s1', put('ann', i + 1, 'a'))),
       restart('s3'),
       may(sends('s3', 's1', { type: 'snapshotReply' }), raft.REPAIR),
       crash('s1'),
-      ...reboots('s3'),
-      ...settles('s2'),
-      ...raft.times(3, (seq) => commits('s2', put('bob', seq, 'b', 'y'))),
+      reboot('s3'),
+      settles('s2'),
+      times(3, (i) => commits('s2', put('bob', i + 1, 'b', 'y'))),
       ask('s2', put('cy', 1, 'c', 'y')),
       catchesUp('s2', 9, EVENTUALLY),
     ],
@@ -134,11 +134,11 @@ export const cornerTests: readonly Test[] = [
     title:
       'a follower receives a snapshot of one no-op, and then more no-ops; ' +
       'it restarts each time, and commands follow',
-    about: raft.snapshotDurable,
-    nodes: servers([{ compactAfter: 1 }], 2),
-    script: [noops.snapshot(1), noops.append(1, 6, 6), noops.append(6, 9, 9)].flatMap((message) => [
-      ...says('p1', message),
-      ...reboots('s1'),
+    ownRule: raft.snapshotDurable,
+    world: raft.reliable(servers([{ compactAfter: 1 }], 2)),
+    script: [noops.snapshot(1), noops.append(1, 6, 6), noops.append(6, 9, 9)].map((message) => [
+      says('p1', message),
+      reboot('s1'),
     ]),
   }),
 
@@ -146,15 +146,15 @@ export const cornerTests: readonly Test[] = [
     id: 'sessions-without-keys',
     title:
       'a snapshot falls due before any cas has matched; after a restart, a client retries when its cas would succeed',
-    about: raft.snapshotComplete,
-    nodes: servers([{ compactAfter: 1 }]),
+    ownRule: raft.snapshotComplete,
+    world: raft.reliable(servers([{ compactAfter: 1 }])),
     script: [
-      ...settles('s1'),
-      ...['ann', 'cy', 'dee'].flatMap((client) => asks('s1', cas(client, 1, 'b', 'c'))),
-      ...reboots('s1'),
-      ...settles('s1'),
-      ...asks('s1', command),
-      ...asks('s1', cas('ann', 1, 'b', 'c')),
+      settles('s1'),
+      ['ann', 'cy', 'dee'].map((client) => asks('s1', cas(client, 1, 'b', 'c'))),
+      reboot('s1'),
+      settles('s1'),
+      asks('s1', command),
+      asks('s1', cas('ann', 1, 'b', 'c')),
     ],
   }),
 

@@ -7,12 +7,13 @@ import {
   script,
   statisticalTest,
   type Test,
+  times,
   Violation,
 } from '#course';
 import * as raft from '#lab/06-raft-replication';
 
-const { leads, mustApply, partB, put, servers, strictly, times } = raft;
-const { ask, wait } = script;
+const { leads, mustApply, partB, put, servers, strictly } = raft;
+const { ask, may, wait } = script;
 
 /** In ms. The whole script fits into a few of these heartbeat intervals. */
 const LONG_INTERVAL = 300;
@@ -30,15 +31,15 @@ const oneAtATime = (id: string, size: number): Test =>
   partB.scenario({
     id,
     title: `a client sends ${size} servers twelve commands, each once the previous one is committed`,
-    about: raft.commitLatency,
-    also: [raft.messagesPerCommand, raft.bytesPerCommand],
-    nodes: unhurried(size),
+    ownRule: raft.commitLatency,
+    properties: [raft.messagesPerCommand, raft.bytesPerCommand],
+    world: raft.reliable(unhurried(size)),
     script: [
       leads('s1'),
       wait(10),
-      ...times(12, (seq) => [
-        ask('s1', put('ann', seq, 'a')),
-        strictly(mustApply('s1', put('ann', seq, 'a'), LONG_INTERVAL / 2 + 2 * raft.DELAY + 1)),
+      times(12, (i) => [
+        ask('s1', put('ann', i + 1, 'a')),
+        strictly(mustApply('s1', put('ann', i + 1, 'a'), LONG_INTERVAL / 2 + 2 * raft.DELAY + 1)),
         wait(10),
       ]),
     ],
@@ -52,10 +53,11 @@ const steadyCommands = (id: string, size: number, gap: number): Test =>
   partB.scenario({
     id,
     title: `a new command arrives every ${gap} ms, and the leader needs its own disk for a majority`,
-    about: raft.commitLatency,
-    nodes: servers(Array(size).fill({ heartbeatInterval: 20 })),
-    delay: 0.4,
-    requests: raft.stream(12 / gap, 263, gap, (client) => put(client, 1, 'a')),
+    ownRule: raft.commitLatency,
+    world: raft.reliable(servers(Array(size).fill({ heartbeatInterval: 20 })), {
+      delay: 0.4,
+      requests: raft.stream(12 / gap, 263, gap, (client) => put(client, 1, 'a')),
+    }),
     script: [wait(262), strictly(mustApply('s1', put('c1', 1, 'a'), 1 + 10 + 0.8 + 0.2))],
   });
 
@@ -113,13 +115,13 @@ export const costTests: readonly Test[] = [
   partB.scenario({
     id: 'all-at-once',
     title: 'twenty clients send a command within two round trips; then the cluster is idle',
-    about: raft.bytesPerCommand,
-    also: [raft.messagesPerCommand],
-    nodes: unhurried(3),
+    ownRule: raft.bytesPerCommand,
+    properties: [raft.messagesPerCommand],
+    world: raft.reliable(unhurried(3)),
     script: [
       leads('s1'),
       wait(10),
-      ...times(20, (nth) => [ask('s1', put(`c${nth}`, 1, 'a')), wait(0.4)]),
+      times(20, (i) => [ask('s1', put(`c${i + 1}`, 1, 'a')), wait(0.4)]),
       wait(10 * LONG_INTERVAL),
     ],
   }),
@@ -127,11 +129,12 @@ export const costTests: readonly Test[] = [
   partB.scenario({
     id: 'never-idle',
     title: 'for ten heartbeat intervals, several commands arrive in each round trip',
-    about: raft.bytesPerCommand,
-    also: [raft.messagesPerCommand],
-    nodes: servers(Array(2).fill({ heartbeatInterval: 20 })),
-    delay: 0.43,
-    requests: raft.stream(2000, 263, 0.1, (client) => put(client, 1, 'a')),
+    ownRule: raft.bytesPerCommand,
+    properties: [raft.messagesPerCommand],
+    world: raft.reliable(servers(Array(2).fill({ heartbeatInterval: 20 })), {
+      delay: 0.43,
+      requests: raft.stream(2000, 263, 0.1, (client) => put(client, 1, 'a')),
+    }),
     script: [wait(463)],
   }),
 
@@ -140,14 +143,16 @@ export const costTests: readonly Test[] = [
     title:
       'twelve commands arrive together, and only one fits in a message; ' +
       'an election timeout lasts 50 heartbeat intervals',
-    about: raft.commandsNotDeferred,
-    nodes: servers([1000, 1200].map((ms) => ({ heartbeatInterval: 20, maxEntries: 1, ...raft.timeout(ms) }))),
-    delay: 0.4,
+    ownRule: raft.commandsNotDeferred,
+    world: raft.reliable(
+      servers([1000, 1200].map((ms) => ({ heartbeatInterval: 20, maxEntries: 1, ...raft.timeout(ms) }))),
+      { delay: 0.4 },
+    ),
     script: [
       leads('s1'),
       wait(22),
-      ...times(12, (nth) => [ask('s1', put(`c${nth}`, 1, 'a'))]),
-      script.may(raft.applies('s1', put('c12', 1, 'a')), 20 * 20),
+      times(12, (i) => ask('s1', put(`c${i + 1}`, 1, 'a'))),
+      may(raft.applies('s1', put('c12', 1, 'a')), 20 * 20),
       wait(20),
     ],
   }),
@@ -155,8 +160,8 @@ export const costTests: readonly Test[] = [
   partB.scenario({
     id: 'many-batches',
     title: 'a follower needs 30 batches to catch up, and has 20 heartbeat intervals',
-    about: raft.commitLatency,
-    nodes: servers([{ term: 1, log: Array(30).fill(1), maxEntries: 1 }, { term: 1 }]),
+    ownRule: raft.commitLatency,
+    world: raft.reliable(servers([{ term: 1, log: Array(30).fill(1), maxEntries: 1 }, { term: 1 }])),
     script: [
       leads('s1'),
       ask('s1', put('ann', 1, 'a')),

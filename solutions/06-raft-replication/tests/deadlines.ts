@@ -4,7 +4,7 @@ import * as raft from '#lab/06-raft-replication';
 import { repairUnderLoad, SLOW_DEADLINE, slowNetwork } from './long-stories.ts';
 
 const { leads, partC, put, read, servers } = raft;
-const { ask, wait } = script;
+const { ask, may, wait } = script;
 
 /**
  * Catches a batch timer that every request resets. A command is allowed half an interval plus a round trip, and a read
@@ -15,17 +15,20 @@ const beforeStream = (id: string, first: raft.ClientRequest, then: raft.ClientRe
     id,
     title: `an idle leader receives a ${first.type}, and then a ${then} every 0.2 ms`,
     ...(first.type === 'read'
-      ? { about: raft.clientsAnswered }
-      : { about: raft.commitLatency, also: [raft.replyAfterApply] }),
-    nodes: servers(Array(2).fill({ heartbeatInterval: 20 })),
-    delay: 0.4,
-    requests: raft.stream(400, 263.1, 0.2, (client) => (then === 'read' ? read(client, 1) : put(client, 1, 'a', 'y'))),
+      ? { ownRule: raft.clientsAnswered }
+      : { ownRule: raft.commitLatency, properties: [raft.replyAfterApply] }),
+    world: raft.reliable(servers(Array(2).fill({ heartbeatInterval: 20 })), {
+      delay: 0.4,
+      requests: raft.stream(400, 263.1, 0.2, (client) =>
+        then === 'read' ? read(client, 1) : put(client, 1, 'a', 'y'),
+      ),
+    }),
     script: [
       wait(263),
       ask('s1', first),
-      ...(first.type === 'read'
-        ? [raft.strictly(raft.mustReply('s1', first, undefined, 4 * 20))]
-        : [raft.strictly(raft.mustApply('s1', first, 11)), script.may(raft.replies('s1', first), 4 * 20)]),
+      first.type === 'read'
+        ? raft.strictly(raft.mustReply('s1', first, undefined, 4 * 20))
+        : [raft.strictly(raft.mustApply('s1', first, 11)), may(raft.replies('s1', first), 4 * 20)],
     ],
   });
 
@@ -37,16 +40,16 @@ export const deadlineTests: readonly Test[] = [
   partC.scenario({
     id: 'repair-under-reads',
     title: 'a follower returns while reads keep arriving',
-    about: raft.followerRepaired,
-    also: [raft.readConfirmed],
+    ownRule: raft.followerRepaired,
+    properties: [raft.readConfirmed],
     ...repairUnderLoad((client) => read(client, 1)),
   }),
 
   partC.scenario({
     id: 'slow-reads',
     title: 'a read is confirmed only after two more heartbeats have been sent',
-    about: raft.clientsAnswered,
-    ...slowNetwork,
+    ownRule: raft.clientsAnswered,
+    world: slowNetwork,
     script: [
       leads('s1'),
       wait(1000),

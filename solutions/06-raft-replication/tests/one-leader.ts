@@ -5,6 +5,7 @@
 import {
   type Draw,
   type Fault,
+  filters,
   type MessageFilter,
   maybe,
   type PlannedWorld,
@@ -146,19 +147,14 @@ export function oneLeader(draw: Draw, compactAfter: number | null): PlannedWorld
   const mix = { type: ['appendEntries', 'appendReply', 'installSnapshot', 'snapshotReply'], chance: 0.25 };
   const later = [0, draw.pick([2, 10], 'later') * delay[1]] as const;
   // The majority does not need this follower, so compaction repeatedly overtakes it.
-  const weak: MessageFilter[] = [
-    { to: 's3', type: mix.type, chance: 0.6, then: { kind: 'drop' } },
-    {
-      from: 's3',
-      type: mix.type,
-      chance: 0.7,
-      then: { kind: 'duplicate', copies: 1, spread: [0, 2 * raft.INTERVAL] },
-    },
+  const weak = [
+    filters.drop({ to: 's3', type: mix.type, chance: 0.6 }),
+    filters.duplicate({ from: 's3', type: mix.type, chance: 0.7 }, [0, 2 * raft.INTERVAL]),
   ];
-  const filters = [
+  const mishaps = [
     ...(size > 2 ? maybe(draw, 'weak', weak) : []),
-    ...maybe<MessageFilter>(draw, 'loss', [{ ...mix, then: { kind: 'drop' } }]),
-    ...maybe<MessageFilter>(draw, 'copies', [{ ...mix, then: { kind: 'duplicate', copies: 1, spread: later } }]),
+    ...maybe(draw, 'loss', [filters.drop(mix)]),
+    ...maybe(draw, 'copies', [filters.duplicate(mix, later)]),
     ...maybe<MessageFilter>(draw, 'late', [{ ...mix, then: { kind: 'reorder', by: later } }]),
   ];
   const up = draw.chance('all return') < 0.6 ? ids : ids.slice(0, raft.majorityOf(ids));
@@ -170,7 +166,7 @@ export function oneLeader(draw: Draw, compactAfter: number | null): PlannedWorld
     plan: {
       nodes,
       faults,
-      network: { delay, filters },
+      network: { delay, filters: mishaps },
       healAt,
       up,
       until,

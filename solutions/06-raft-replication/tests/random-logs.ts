@@ -1,7 +1,7 @@
 /**
  * How many round trips a leader needs to find where a follower's log agrees with its own (§5.3), for logs of any shape.
  */
-import { type Draw, type MessageFilter, statisticalTest, type Test, typed, type Workload } from '#course';
+import { type Draw, filters, statisticalTest, type Test, typed, type Workload } from '#course';
 import * as raft from '#lab/06-raft-replication';
 
 const { fold, whereMessage } = typed<raft.ReplicationTypes>();
@@ -67,20 +67,14 @@ export const randomLogs: Test = statisticalTest({
     );
     // The search ends at the first success; copying the entries would only take time.
     const where = whereMessage(({ success }) => success === true);
-    const then = { kind: 'hold', until: 2 * UNTIL } as const;
-    const filters: MessageFilter[] = [
-      { type: 'appendReply', where, then },
+    const afterTheEnd = 2 * UNTIL;
+    const held = [
+      filters.holdUntil({ type: 'appendReply', where }, afterTheEnd),
       // Only the request that p1 answers reaches it.
-      {
-        from: 's1',
-        to: 'p1',
-        type: 'requestVote',
-        where: raft.isOfTerm(9),
-        then: { kind: 'deliver', delay: raft.DELAY },
-      },
-      { to: 'p1', then },
+      filters.delay({ from: 's1', to: 'p1', type: 'requestVote', where: raft.isOfTerm(9) }, raft.DELAY),
+      filters.holdUntil({ to: 'p1' }, afterTheEnd),
     ];
-    const network = { delay: raft.DELAY, fifo: true, filters };
+    const network = { delay: raft.DELAY, fifo: true, filters: held };
     return { plan: { nodes, network, until: UNTIL }, workload: election };
   },
   fold: fold({

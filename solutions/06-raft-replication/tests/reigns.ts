@@ -6,6 +6,7 @@
 import {
   type Draw,
   type Fault,
+  filters,
   type MessageFilter,
   type MessageMatch,
   type NodeId,
@@ -27,10 +28,10 @@ export function reigns(draw: Draw, compactAfter: number | null): PlannedWorld {
   const patient = { electionTimeoutMin: MIN, electionTimeoutMax: MAX, ...setup };
   const nodes = raft.servers([setup, ...Array(pickSize(draw, [2, 2, 4], 'followers')).fill(patient)]);
   const others = nodes.slice(1).map(({ id }) => id);
-  const filters: MessageFilter[] = [];
+  const mishaps: MessageFilter[] = [];
   const faults: Fault[] = [];
-  const drop = (match: MessageMatch, from: number, to: number) =>
-    filters.push({ ...match, window: [from, to], then: { kind: 'drop' } });
+  const dropBetween = (match: MessageMatch, from: number, to: number) =>
+    mishaps.push(filters.drop({ ...match, window: [from, to] }));
   const half = (...key: (string | number)[]): NodeId[] => {
     const first = draw.integer(0, others.length / 2, ...key);
     return others.slice(first, first + others.length / 2);
@@ -47,15 +48,16 @@ export function reigns(draw: Draw, compactAfter: number | null): PlannedWorld {
     const fall = back + (end === 'rival' ? between(20, 250, 'follows') : end === 'no winner' ? 100 : 0);
     const next = fall + EAGER;
 
-    if (happens(0.5, 'lagging')) drop({ from: 's1', to: half('lagging', nth) }, won, cut - between(0, 150, 'lags'));
+    if (happens(0.5, 'lagging'))
+      dropBetween({ from: 's1', to: half('lagging', nth) }, won, cut - between(0, 150, 'lags'));
     // The last entries of s1 reach at most one follower, which has no say in the next election if there are five
     // servers.
     const last = draw.pick(others, 'last', nth);
     const early = cut - between(0, 150, 'early');
-    if (others.length > 2) drop({ to: last, type: ['requestVote', 'voteReply'] }, cut, back);
+    if (others.length > 2) dropBetween({ to: last, type: ['requestVote', 'voteReply'] }, cut, back);
     // Replies may be slow, so that s1 is still committing when it has later entries that no other server receives.
     if (happens(0.4, 'slow replies'))
-      filters.push({ to: 's1', window: [early - 60, cut], then: { kind: 'hold', until: cut + 150 } });
+      mishaps.push(filters.holdUntil({ to: 's1', window: [early - 60, cut] }, cut + 150));
     const until = next + between(-50, 150, 'late');
     for (const peer of others) {
       for (const link of [
@@ -64,19 +66,18 @@ export function reigns(draw: Draw, compactAfter: number | null): PlannedWorld {
       ]) {
         const from = peer === last && draw.chance('lasts', link.from, nth) < 0.7 ? cut : early;
         if (draw.chance('late', link.from, link.to, nth) < 0.5)
-          filters.push({ ...link, window: [from, cut + 100], then: { kind: 'hold', until } });
-        drop(link, from, back);
+          mishaps.push(filters.holdUntil({ ...link, window: [from, cut + 100] }, until));
+        dropBetween(link, from, back);
       }
     }
     if (end === 'restart' || happens(0.15, 'reboot'))
       faults.push({ kind: 'crash', node: 's1', at: back - 10, restartAfter: 10 });
     if (happens(0.2, 'follower reboots')) faults.push({ kind: 'crash', node: last, at: fall, restartAfter: 10 });
     // In the end only s1 follows the rival, so that it can win again.
-    drop({ from: others, to: others }, end === 'rival' ? back - between(0, 100, 'split') : cut, next);
-    drop({ from: others, type: REQUESTS }, fall, next + EAGER);
-    drop({ from: others, type: 'requestVote' }, fall, next + 2 * EAGER);
-    if (happens(0.5, 'slow'))
-      filters.push({ window: [next - 100, next + 300], then: { kind: 'deliver', delay: [20, 70] } });
+    dropBetween({ from: others, to: others }, end === 'rival' ? back - between(0, 100, 'split') : cut, next);
+    dropBetween({ from: others, type: REQUESTS }, fall, next + EAGER);
+    dropBetween({ from: others, type: 'requestVote' }, fall, next + 2 * EAGER);
+    if (happens(0.5, 'slow')) mishaps.push(filters.delay({ window: [next - 100, next + 300] }, [20, 70]));
     won = next;
   }
 
@@ -85,7 +86,7 @@ export function reigns(draw: Draw, compactAfter: number | null): PlannedWorld {
   const plan = {
     nodes,
     faults,
-    network: { delay: [raft.DELAY / 2, raft.DELAY], filters },
+    network: { delay: [raft.DELAY / 2, raft.DELAY], filters: mishaps },
     healAt,
     up,
     until: healAt + 30 * MAX,

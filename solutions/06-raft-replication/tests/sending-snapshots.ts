@@ -1,12 +1,13 @@
 /** Lab 06, part D: a leader with snapshots, and the earlier rules in whole clusters. */
-import { script, type Test, withSubstitutes } from '#course';
+import { script, type Test, times, withSubstitutes } from '#course';
 import * as raft from '#lab/06-raft-replication';
 import { wins } from './appends.ts';
 import { leavesTail, longOutage, oldRepliesMeetRead, repairLost, repairUnderLoad } from './long-stories.ts';
 import { oneLeader } from './one-leader.ts';
 import { reigns } from './reigns.ts';
 
-const { append, asks, cutOff, partD, reboots, says, servers, times } = raft;
+const { crash, delivered, heal, hold, isolate, may, reboot, release, restart, sendsMatching, wait } = script;
+const { append, asks, partD, says, servers } = raft;
 
 const played = raft.messagesOf(1, [1, 1, 1], ['s1', 's2', 'p1', 'p2', 'p3']);
 const lateRead = raft.read('bob', 1);
@@ -16,19 +17,21 @@ const oldSnapshot = (id: string, reply: string, type: string): Test =>
   partD.scenario({
     id,
     title: `a leader restarts and wins again; ${reply} arrives after it is replaced and asked to read`,
-    about: raft.earlierRules.safety,
-    nodes: servers([{}, {}, raft.timeout(400)].map((it) => ({ compactAfter: 1, ...it }))),
+    ownRule: raft.earlierRules.safety,
+    world: raft.reliable(servers([{}, {}, raft.timeout(400)].map((it) => ({ compactAfter: 1, ...it })))),
     script: [
-      ...cutOff('s2'),
+      isolate('s2'),
       raft.leads('s1'),
-      ...times(3, (seq) => asks('s1', append('ann', seq, 'a'))),
-      ...times(8, (seq) => asks('s1', raft.read('bob', seq))),
-      script.wait(4 * raft.INTERVAL),
-      ...raft.reconnect,
-      script.hold({ type, where: raft.isOfTerm(1) }),
-      script.may(script.sendsMatching({ type }), raft.PATIENCE),
-      ...reboots('s1', 's2', 's3'),
-      ...oldRepliesMeetRead([raft.leads('s3'), ...asks('s3', raft.put('eve', 1, 'new'))]),
+      times(3, (i) => asks('s1', append('ann', i + 1, 'a'))),
+      times(8, (i) => asks('s1', raft.read('bob', i + 1))),
+      wait(4 * raft.INTERVAL),
+      heal(),
+      hold({ type, where: raft.isOfTerm(1) }),
+      may(sendsMatching({ type }), raft.PATIENCE),
+      reboot('s1'),
+      reboot('s2'),
+      reboot('s3'),
+      oldRepliesMeetRead([raft.leads('s3'), asks('s3', raft.put('eve', 1, 'new'))]),
     ],
   });
 
@@ -41,27 +44,27 @@ export const sendingTests: readonly Test[] = [
       title:
         'compaction overtakes a follower, and its first snapshot is lost; ' +
         'later it leads, and a client retries a command',
-      about: raft.earlierRules.liveness,
-      nodes: servers([{}, raft.timeout(600), {}].map((it) => ({ compactAfter: 1, ...it }))),
+      ownRule: raft.earlierRules.liveness,
+      world: raft.reliable(servers([{}, raft.timeout(600), {}].map((it) => ({ compactAfter: 1, ...it })))),
       script: [
-        script.crash('s2'),
-        ...cutOff('s2'),
+        crash('s2'),
+        isolate('s2'),
         raft.leads('s1'),
-        ...asks('s1', append(client, 1, 'a', key)),
-        ...times(2, (seq) => asks('s1', append('bob', seq, 'b'))),
-        ...raft.reconnect,
-        script.hold({ type: 'installSnapshot' }),
-        script.restart('s2'),
-        script.may(script.sendsMatching({ type: 'installSnapshot' }), raft.PATIENCE),
-        ...raft.reconnect,
+        asks('s1', append(client, 1, 'a', key)),
+        times(2, (i) => asks('s1', append('bob', i + 1, 'b'))),
+        heal(),
+        hold({ type: 'installSnapshot' }),
+        restart('s2'),
+        may(sendsMatching({ type: 'installSnapshot' }), raft.PATIENCE),
+        heal(),
         raft.catchesUp('s2', 3),
-        script.wait(raft.INTERVAL),
-        script.crash('s1'),
-        ...reboots('s3'),
+        wait(raft.INTERVAL),
+        crash('s1'),
+        reboot('s3'),
         raft.leads('s2'),
-        ...asks('s2', append(client, 1, 'a', key)),
-        ...asks('s2', append('bob', 3, 'b')),
-        ...asks('s2', raft.read('cy', 1, key)),
+        asks('s2', append(client, 1, 'a', key)),
+        asks('s2', append('bob', 3, 'b')),
+        asks('s2', raft.read('cy', 1, key)),
       ],
     });
   }),
@@ -71,23 +74,20 @@ export const sendingTests: readonly Test[] = [
     title:
       'the replies to a snapshot are late; ' +
       'some arrive after a newer one has been sent and lost, and no command follows',
-    about: raft.earlierRules.liveness,
-    nodes: servers(Array(3).fill({ compactAfter: 1 })),
+    ownRule: raft.earlierRules.liveness,
+    world: raft.reliable(servers(Array(3).fill({ compactAfter: 1 }))),
     script: [
-      ...cutOff('s3'),
+      isolate('s3'),
       raft.leads('s1'),
-      ...times(3, (seq) => asks('s1', append('ann', seq, 'a'))),
-      ...raft.reconnect,
-      script.hold({ type: 'snapshotReply' }),
-      ...times(2, () => [script.may(script.sendsMatching({ type: 'snapshotReply' }), raft.PATIENCE)]),
-      script.hold({ to: 's3', where: (message) => !raft.isEmpty(message) }),
-      ...times(3, (seq) => asks('s1', append('bob', seq, 'b'))),
-      ...[{ nth: 1 }, {}].flatMap((which) => [
-        script.wait(2 * raft.INTERVAL),
-        script.release({ from: 's3', ...which }),
-      ]),
-      script.wait(raft.MOMENT),
-      ...raft.reconnect,
+      times(3, (i) => asks('s1', append('ann', i + 1, 'a'))),
+      heal(),
+      hold({ type: 'snapshotReply' }),
+      times(2, () => may(sendsMatching({ type: 'snapshotReply' }), raft.PATIENCE)),
+      hold({ to: 's3', where: (message) => !raft.isEmpty(message) }),
+      times(3, (i) => asks('s1', append('bob', i + 1, 'b'))),
+      [{ nth: 1 }, {}].map((which) => [wait(2 * raft.INTERVAL), release({ from: 's3', ...which })]),
+      wait(raft.MOMENT),
+      heal(),
       raft.catchesUp('s3', 6),
     ],
   }),
@@ -95,13 +95,13 @@ export const sendingTests: readonly Test[] = [
   partD.scenario({
     id: 'snapshot-passed-on',
     title: 'a follower receives a snapshot and another entry; then it is elected, and its own follower has nothing',
-    about: raft.earlierRules.liveness,
-    nodes: servers(Array(2).fill({ compactAfter: raft.promises.compactAfter.to }), 3),
+    ownRule: raft.earlierRules.liveness,
+    world: raft.reliable(servers(Array(2).fill({ compactAfter: raft.promises.compactAfter.to }), 3)),
     script: [
-      script.hold({ type: 'requestVote', to: ['s1', 's2'] }),
-      ...says('p1', played.snapshot(2)),
-      ...says('p1', played.append(2, 3, 3)),
-      ...wins(2),
+      hold({ type: 'requestVote', to: ['s1', 's2'] }),
+      says('p1', played.snapshot(2)),
+      says('p1', played.append(2, 3, 3)),
+      wins(2),
       raft.catchesUp('s2', 3),
     ],
   }),
@@ -109,25 +109,25 @@ export const sendingTests: readonly Test[] = [
   partD.scenario({
     id: 'snapshot-replaces-tail',
     title: 'a snapshot replaces a leader’s last entries; it leads again, and commits with a bare majority',
-    about: raft.earlierRules.safety,
-    nodes: servers([{}, raft.timeout(400), {}].map((it) => ({ compactAfter: 1, ...it }))),
+    ownRule: raft.earlierRules.safety,
+    world: raft.reliable(servers([{}, raft.timeout(400), {}].map((it) => ({ compactAfter: 1, ...it })))),
     script: [
-      ...leavesTail([]),
-      script.hold({ to: 's1' }),
-      ...times(3, (seq) => asks('s2', append('dee', seq, 'd'))),
-      ...raft.reconnect,
-      script.wait(3 * raft.INTERVAL),
-      script.crash('s2'),
-      ...reboots('s3'),
-      ...raft.settles('s1'),
-      ...asks('s1', append('ann', 1, 'a')),
+      leavesTail([]),
+      hold({ to: 's1' }),
+      times(3, (i) => asks('s2', append('dee', i + 1, 'd'))),
+      heal(),
+      wait(3 * raft.INTERVAL),
+      crash('s2'),
+      reboot('s3'),
+      raft.settles('s1'),
+      asks('s1', append('ann', 1, 'a')),
     ],
   }),
 
   partD.scenario({
     id: 'snapshot-under-commands',
     title: 'a follower returns and needs a snapshot, while commands keep arriving',
-    about: raft.earlierRules.liveness,
+    ownRule: raft.earlierRules.liveness,
     ...repairUnderLoad((client) => raft.put(client, 1, 'a'), 1),
   }),
 
@@ -137,32 +137,32 @@ export const sendingTests: readonly Test[] = [
   partD.scenario({
     id: 'snapshot-to-a-later-term',
     title: 'a follower that needs a snapshot is in a later term, and only its reply can tell the leader so',
-    about: raft.earlierRules.liveness,
-    nodes: servers([{}, {}, { term: 2 }].map((it) => ({ compactAfter: 1, ...it }))),
+    ownRule: raft.earlierRules.liveness,
+    world: raft.reliable(servers([{}, {}, { term: 2 }].map((it) => ({ compactAfter: 1, ...it })))),
     script: [
-      ...cutOff('s3'),
+      isolate('s3'),
       raft.leads('s1'),
-      ...times(3, (seq) => asks('s1', append('ann', seq, 'a'))),
-      ...raft.reconnect,
-      script.hold({ type: 'requestVote' }),
-      script.may(script.delivered({ from: 's3' }), raft.PATIENCE),
+      times(3, (i) => asks('s1', append('ann', i + 1, 'a'))),
+      heal(),
+      hold({ type: 'requestVote' }),
+      may(delivered({ from: 's3' }), raft.PATIENCE),
     ],
   }),
 
   partD.scenario({
     id: 'compaction-during-a-read',
     title: 'a snapshot falls due at the leader while a read is waiting to be confirmed',
-    about: raft.earlierRules.liveness,
-    nodes: servers(Array(2).fill({ compactAfter: 1 })),
+    ownRule: raft.earlierRules.liveness,
+    world: raft.reliable(servers(Array(2).fill({ compactAfter: 1 }))),
     script: [
-      ...raft.settles('s1'),
-      script.hold({ from: 's2' }),
-      ...times(3, (seq) => raft.tries('s1', append(`c${seq}`, 1, 'a'))),
-      script.hold({ to: 's2' }),
-      ...raft.tries('s1', lateRead),
-      script.release({ from: 's2' }),
-      script.wait(raft.MOMENT),
-      script.releaseAll,
+      raft.settles('s1'),
+      hold({ from: 's2' }),
+      times(3, (i) => raft.tries('s1', append(`c${i + 1}`, 1, 'a'))),
+      hold({ to: 's2' }),
+      raft.tries('s1', lateRead),
+      release({ from: 's2' }),
+      wait(raft.MOMENT),
+      heal('late'),
       raft.mustReply('s1', lateRead),
     ],
   }),
@@ -170,15 +170,15 @@ export const sendingTests: readonly Test[] = [
   partD.scenario({
     id: 'snapshot-after-a-minute',
     title: 'a follower is down for almost a minute, and then needs a snapshot',
-    about: raft.earlierRules.liveness,
-    nodes: servers(Array(3).fill({ compactAfter: 1 })),
+    ownRule: raft.earlierRules.liveness,
+    world: raft.reliable(servers(Array(3).fill({ compactAfter: 1 }))),
     script: longOutage,
   }),
 
   partD.scenario({
     id: 'lost-snapshot',
     title: 'a snapshot is lost, and election timeouts are very long',
-    about: raft.earlierRules.liveness,
+    ownRule: raft.earlierRules.liveness,
     ...repairLost(1),
   }),
 

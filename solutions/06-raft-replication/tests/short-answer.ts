@@ -2,11 +2,10 @@
  * Lab 06, part A: a follower that answers as etcd does. The paper's leader takes a success to cover its whole request,
  * and is safe with the paper's followers. So no other test makes this move, and this one checks only a convention.
  */
-import { script, type Test, testsOf, typed } from '#course';
+import { script, type Test, testsOf } from '#course';
 import * as raft from '#lab/06-raft-replication';
 
-/** A played server outputs the messages that it receives. */
-const { workload } = typed<Omit<raft.ReplicationTypes, 'output'> & { readonly output: raft.RaftMessage }>();
+const { ask, crash, may, wait } = script;
 
 /** p1 has committed two of its three entries. */
 function follower(): raft.PlayedServer {
@@ -27,14 +26,7 @@ function answerOf(server: raft.PlayedServer, request: raft.RaftMessage): raft.Ra
   return plain;
 }
 
-/** With `cluster`, p1 passes on what it receives. */
-const nodes = raft
-  .servers([{ term: 2, log: [1, 1, 2] }], 2)
-  .map((node) =>
-    node.id === 'p1'
-      ? { ...node, options: { ...(node.options as raft.ReplicationOptions), cluster: ['s1', 'p1', 'p2'] } }
-      : node,
-  );
+const nodes = raft.servers([{ term: 2, log: [1, 1, 2] }], 2);
 const command = raft.put('ann', 1, 'a');
 
 export const shortAnswer: Test = testsOf('A', raft.protocol).scenario({
@@ -42,21 +34,6 @@ export const shortAnswer: Test = testsOf('A', raft.protocol).scenario({
   title: 'a follower ignores a request that starts among its committed entries, and reports its commitIndex',
   ownRule: raft.ruleOf(raft.replyIndexUsed),
   properties: [raft.replyIndexUsed],
-  world: {
-    ...raft.calm(nodes, 2 * raft.REPAIR),
-    workload: workload<raft.PlayedServer>({
-      init: () => ({ state: follower() }),
-      onOutput(state, node, request) {
-        const message = node === 'p1' ? answerOf(state, request) : undefined;
-        return { state, requests: message === undefined ? [] : [{ node, after: 0, request: { to: 's1', message } }] };
-      },
-    }),
-  },
-  script: [
-    raft.leads('s1'),
-    script.ask('s1', command),
-    script.may(raft.applies('s1', command), raft.REPAIR),
-    script.wait(1),
-    script.crash('s1'),
-  ],
+  world: raft.withPlayedFollower(raft.calm(nodes, 2 * raft.REPAIR), { initial: follower, answer: answerOf }),
+  script: [raft.leads('s1'), ask('s1', command), may(raft.applies('s1', command), raft.REPAIR), wait(1), crash('s1')],
 });

@@ -5,6 +5,7 @@
 import { script, type Test } from '#course';
 import * as raft from '#lab/06-raft-replication';
 
+const { reboot, wait } = script;
 const { batch, entries } = raft.LARGE;
 
 const terms = (count: number, term: number): number[] => Array(count).fill(term);
@@ -19,28 +20,28 @@ export const sizeTests: readonly Test[] = [
   raft.partA.scenario({
     id: 'long-tail',
     title: `a follower with ${entries} entries receives ${batch} more at once; the next leader replaces all but two`,
-    about: raft.entriesStored,
-    nodes: raft.servers([{ term: 1, log: terms(entries, 1) }], 4),
+    ownRule: raft.entriesStored,
+    world: raft.reliable(raft.servers([{ term: 1, log: terms(entries, 1) }], 4)),
     script: [
-      ...raft.scriptedLeader('p1', 1, terms(entries + batch, 1)).sends(entries, entries + batch),
-      script.wait(raft.MOMENT),
-      ...raft.scriptedLeader('p2', 2, [1, 1, ...terms(entries, 2)]).sends(entries, entries + 1),
-      script.wait(raft.MOMENT),
-      ...raft.scriptedLeader('p2', 2, [1, 1, ...terms(entries, 2)]).sends(2, 2 + batch, 2 + batch),
-      script.wait(raft.MOMENT),
+      raft.scriptedLeader('p1', 1, terms(entries + batch, 1)).sends(entries, entries + batch),
+      wait(raft.MOMENT),
+      raft.scriptedLeader('p2', 2, [1, 1, ...terms(entries, 2)]).sends(entries, entries + 1),
+      wait(raft.MOMENT),
+      raft.scriptedLeader('p2', 2, [1, 1, ...terms(entries, 2)]).sends(2, 2 + batch, 2 + batch),
+      wait(raft.MOMENT),
     ],
   }),
 
   raft.partD.scenario({
     id: 'large-snapshot',
     title: `a follower receives a snapshot with ${entries} keys and clients, and entries before and after a restart`,
-    about: raft.snapshotComplete,
-    nodes: raft.servers([{ term: 1, compactAfter: 2 }], 2),
+    ownRule: raft.snapshotComplete,
+    world: raft.reliable(raft.servers([{ term: 1, compactAfter: 2 }], 2)),
     script: [
-      ...raft.says('p1', crowded.snapshot(entries), raft.MOMENT),
-      ...raft.says('p1', crowded.append(entries, entries + 6, entries + 6), raft.MOMENT),
-      ...raft.reboots('s1'),
-      ...raft.says('p1', crowded.append(entries + 6, entries + 12, entries + 12), raft.MOMENT),
+      raft.says('p1', crowded.snapshot(entries), raft.MOMENT),
+      raft.says('p1', crowded.append(entries, entries + 6, entries + 6), raft.MOMENT),
+      reboot('s1'),
+      raft.says('p1', crowded.append(entries + 6, entries + 12, entries + 12), raft.MOMENT),
     ],
   }),
 ];

@@ -3,7 +3,8 @@ import { script, type Test } from '#course';
 import * as raft from '#lab/06-raft-replication';
 import { crashesInTurn } from './crashes-in-turn.ts';
 
-const { asks, emptying, partD, scriptedLeader, reboots, says, servers, times } = raft;
+const { ask, heal, hold, reboot, wait } = script;
+const { asks, emptying, partD, scriptedLeader, says, servers } = raft;
 
 const follower = (log: number[] = [], compactAfter = raft.promises.compactAfter.to) =>
   servers([{ term: 1, log, compactAfter }], 2);
@@ -14,36 +15,36 @@ export const snapshotTests: readonly Test[] = [
   partD.scenario({
     id: 'entries-overtake-snapshot',
     title: 'snapshots arrive after entries beyond them, after their commit, after a newer one, and after a new term',
-    about: raft.snapshotInstalled,
-    nodes: follower([], 2),
+    ownRule: raft.snapshotInstalled,
+    world: raft.reliable(follower([], 2)),
     script: [
-      ...leader.sends(0, 5),
-      ...leader.sendsSnapshot(3),
-      ...leader.sendsSnapshot(2),
-      ...leader.sends(5, 6, 5),
-      ...leader.sends(6, 6, 6),
-      ...leader.sendsSnapshot(5),
-      ...leader.sends(6, 7, 7),
-      ...says('p2', raft.heartbeat(4)),
-      ...leader.sendsSnapshot(7),
-      ...leader.sendsSnapshot(8),
+      leader.sends(0, 5),
+      leader.sendsSnapshot(3),
+      leader.sendsSnapshot(2),
+      leader.sends(5, 6, 5),
+      leader.sends(6, 6, 6),
+      leader.sendsSnapshot(5),
+      leader.sends(6, 7, 7),
+      says('p2', raft.heartbeat(4)),
+      leader.sendsSnapshot(7),
+      leader.sendsSnapshot(8),
     ],
   }),
 
   partD.scenario({
     id: 'commit-overtakes-snapshot',
     title: 'a follower without a snapshot of its own receives one that ends before its commitIndex',
-    about: raft.snapshotInstalled,
-    nodes: follower(),
-    script: [...leader.sends(0, 6, 5), ...leader.sendsSnapshot(3), ...leader.sends(6, 6, 6)],
+    ownRule: raft.snapshotInstalled,
+    world: raft.reliable(follower()),
+    script: [leader.sends(0, 6, 5), leader.sendsSnapshot(3), leader.sends(6, 6, 6)],
   }),
 
   partD.scenario({
     id: 'snapshot-overtakes-entries',
     title: 'a follower receives a snapshot, then entries that it covers and some that extend beyond it',
-    about: raft.snapshotInstalled,
-    nodes: follower([], 2),
-    script: [...leader.sendsSnapshot(4), ...leader.sends(0, 2), ...leader.sends(2, 6, 4), ...leader.sends(4, 8, 8)],
+    ownRule: raft.snapshotInstalled,
+    world: raft.reliable(follower([], 2)),
+    script: [leader.sendsSnapshot(4), leader.sends(0, 2), leader.sends(2, 6, 4), leader.sends(4, 8, 8)],
   }),
 
   partD.scenario({
@@ -51,15 +52,15 @@ export const snapshotTests: readonly Test[] = [
     title:
       'a snapshot conflicts with a longer log; ' +
       'before and after a restart the server is asked for its vote, and campaigns',
-    about: raft.snapshotDurable,
-    nodes: follower([1, 1, 1, 1, 1, 1]),
+    ownRule: raft.snapshotDurable,
+    world: raft.reliable(follower([1, 1, 1, 1, 1, 1])),
     script: [
-      ...leader.sendsSnapshot(4),
-      ...times(2, (nth) => [
-        ...says('p2', raft.requestVote(10 * nth, [1, 1, 2])),
-        ...says('p2', raft.requestVote(10 * nth + 1, [1, 1, 2, 2])),
-        script.wait(300),
-        ...reboots('s1'),
+      leader.sendsSnapshot(4),
+      [10, 20].map((term) => [
+        says('p2', raft.requestVote(term, [1, 1, 2])),
+        says('p2', raft.requestVote(term + 1, [1, 1, 2, 2])),
+        wait(300),
+        reboot('s1'),
       ]),
     ],
   }),
@@ -67,50 +68,50 @@ export const snapshotTests: readonly Test[] = [
   partD.scenario({
     id: 'crashes-while-compacting',
     title: 'a follower crashes after each effect of a compaction in turn',
-    about: raft.snapshotDurable,
-    nodes: follower([], 2),
+    ownRule: raft.snapshotDurable,
+    world: raft.reliable(follower([], 2)),
     script: crashesInTurn((current, _, last) => [current.sends(last - 4, last), current.sends(last, last, last - 2)]),
   }),
 
   partD.scenario({
     id: 'crashes-while-installing',
     title: 'a follower with a conflicting log crashes after each effect of an installation in turn',
-    about: raft.snapshotDurable,
-    nodes: follower([], 2),
+    ownRule: raft.snapshotDurable,
+    world: raft.reliable(follower([], 2)),
     script: crashesInTurn((current, deposed, last) => [deposed.sends(last - 4, last), current.sendsSnapshot(last - 2)]),
   }),
 
   partD.scenario({
     id: 'crashes-at-the-first-entry',
     title: 'a follower crashes while it installs a snapshot that conflicts with the first entry of its log',
-    about: raft.snapshotDurable,
-    nodes: follower([], 1),
+    ownRule: raft.snapshotDurable,
+    world: raft.reliable(follower([], 1)),
     script: crashesInTurn((current, deposed, last) => [deposed.sends(last - 4, last), current.sendsSnapshot(last - 3)]),
   }),
 
   partD.scenario({
     id: 'only-snapshots',
     title: 'for two election timeouts, a follower receives nothing but the same snapshot',
-    about: raft.earlierRules.liveness,
-    also: [raft.snapshotInstalled],
-    nodes: follower(),
+    ownRule: raft.earlierRules.liveness,
+    properties: [raft.snapshotInstalled],
+    world: raft.reliable(follower()),
     script: raft.keepsFollower(Array(5).fill(emptying.snapshot(4))),
   }),
 
   partD.scenario({
     id: 'follower-compacts-first',
     title: 'a follower compacts entries whose acknowledgements are lost, so its leader repeats them',
-    about: raft.earlierRules.liveness,
-    nodes: servers([30, 1, 30].map((compactAfter) => ({ compactAfter }))),
+    ownRule: raft.earlierRules.liveness,
+    world: raft.reliable(servers([30, 1, 30].map((compactAfter) => ({ compactAfter })))),
     script: [
       raft.leads('s1'),
-      ...asks('s1', raft.put('ann', 1, 'a')),
-      script.wait(raft.MOMENT),
-      script.hold({ from: 's2' }),
-      ...asks('s1', raft.put('ann', 2, 'b')),
-      script.wait(3 * raft.INTERVAL),
-      ...raft.reconnect,
-      script.ask('s1', raft.put('ann', 3, 'c')),
+      asks('s1', raft.put('ann', 1, 'a')),
+      wait(raft.MOMENT),
+      hold({ from: 's2' }),
+      asks('s1', raft.put('ann', 2, 'b')),
+      wait(3 * raft.INTERVAL),
+      heal(),
+      ask('s1', raft.put('ann', 3, 'c')),
       raft.mustApply('s2', raft.put('ann', 3, 'c'), raft.REPAIR),
     ],
   }),

@@ -6,6 +6,7 @@
 import {
   type Draw,
   type Fault,
+  filters,
   type Mixture,
   type NodePlan,
   type PlannedWorld,
@@ -189,14 +190,14 @@ function underLoad(draw: Draw, has: Mixture, hasSnapshots: boolean): PlannedWorl
   });
   // At least as long as a read may take. With slow heartbeats, more than a minute, which sessions must outlast.
   const rest = interval * (interval === 300 ? draw.integer(205, 260, 'rest') : draw.between(4, 5, 'rest'));
-  const copied = { kind: 'duplicate', copies: 1, spread: [0, interval / 10] } as const;
+  const copied = filters.duplicate({ chance: 0.05 }, [0, interval / 10]);
   const isOver = (statuses: readonly (raft.ReplicationStatus | null)[], { phase, open }: Clients) =>
     phase === 'done' && open.size === 0 && new Set(statuses.map((it) => it?.commitIndex)).size === 1;
   return {
     plan: {
       nodes,
       faults,
-      network: { delay: [interval / 60, interval / 50], filters: [{ chance: 0.05, then: copied }] },
+      network: { delay: [interval / 60, interval / 50], filters: [copied] },
       healAt,
       // Long enough to send every entry in a round trip of its own.
       until: healAt + rest + 400 * interval,

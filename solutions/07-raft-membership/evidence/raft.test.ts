@@ -139,9 +139,9 @@ test('our server never throws on a message, since a student would be shown its e
     const scenario = raft.harmIn('A').scenario({
       id: 'any',
       title: '',
-      about: raft.earlierRules.liveness,
-      nodes,
-      script: [...(leads ? raft.wins(1) : []), ...script.flat()],
+      ownRule: raft.earlierRules.liveness,
+      world: raft.reliable(nodes),
+      script: [leads ? raft.wins(1) : [], script],
     });
     expect(programs(scenario)[0]?.simulate({ seed: 1, choices: [] }).ending).toEqual({ kind: 'held' });
   });

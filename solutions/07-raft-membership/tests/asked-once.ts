@@ -2,6 +2,7 @@
 import { askedOnce, type SingleRequest, script, type Test } from '#course';
 import * as raft from '#lab/07-raft-membership';
 
+const { crash, heal, hold, may } = script;
 const { addLearner, configuration, orders, promote, reconfigure, remove } = raft;
 
 /** The timeout of s1, in ms. It outlasts each change, so that even a leader that checks its quorum stays in office. */
@@ -13,50 +14,50 @@ const requests = [raft.read('bob', 1), raft.put('bob', 1, 'b')].map(
     id: request.type,
     title: `a ${request.type}`,
     ask: raft.tries('s1', request),
-    answer: [script.may(raft.replies('s1', request), (raft.REPLY_WITHIN + 1) * TIMEOUT)],
+    answer: [may(raft.replies('s1', request), (raft.REPLY_WITHIN + 1) * TIMEOUT)],
   }),
 );
 
-const machines = (ids: string, first: raft.Configuration, checkQuorum = false) =>
-  raft.machines(ids, first, { all: { checkQuorum }, s1: raft.timeout(TIMEOUT) });
+const cluster = (ids: string, first: raft.Configuration, checkQuorum = false) =>
+  raft.reliable(raft.machines(ids, first, { all: { checkQuorum }, s1: raft.timeout(TIMEOUT) }));
 
-const settles = [...raft.takesOffice('s1'), raft.learnersKeepUp];
+const settles = [raft.takesOffice('s1'), raft.learnersKeepUp];
 
 /** The old configuration has no quorum, and the new one has. */
 const withDead = (dead: readonly string[], change: raft.Change) => ({
-  stall: [...settles, ...dead.map(script.crash)],
+  stall: [settles, dead.map(crash)],
   change: orders('s1', change),
 });
 
 /** The replies of these voters are lost until the leader has had time to append the change. */
 const withSilent = (silent: readonly string[], change: raft.Change) => ({
-  stall: [...settles, script.hold({ from: silent })],
-  change: [...raft.requests('s1', change, 3 * raft.INTERVAL), ...raft.reconnect],
+  stall: [settles, hold({ from: silent })],
+  change: [raft.requests('s1', change, 3 * raft.INTERVAL), heal()],
 });
 
 const singleChanges = askedOnce(requests, [
   {
     id: 'last-removal',
     title: 'the only other voter, which is dead, is removed',
-    nodes: machines('s1 s2', configuration('s1 s2')),
+    world: cluster('s1 s2', configuration('s1 s2')),
     ...withDead(['s2'], remove(1, 's2')),
   },
   {
     id: 'removal',
     title: 'one of two dead voters among four is removed',
-    nodes: machines('s1 s2 s3 s4', configuration('s1 s2 s3 s4')),
+    world: cluster('s1 s2 s3 s4', configuration('s1 s2 s3 s4')),
     ...withDead(['s3', 's4'], remove(1, 's4')),
   },
   {
     id: 'promotion',
     title: 'a learner is promoted to make up for a dead voter',
-    nodes: machines('s1 s2 s3', configuration('s1 s2', 's3')),
+    world: cluster('s1 s2 s3', configuration('s1 s2', 's3')),
     ...withDead(['s2'], promote(1, 's3')),
   },
   {
     id: 'addition',
     title: 'a learner is added',
-    nodes: machines('s1 s2 s3', configuration('s1 s2')),
+    world: cluster('s1 s2 s3', configuration('s1 s2')),
     ...withSilent(['s2'], addLearner(1, 's3')),
   },
 ]);
@@ -65,18 +66,18 @@ const jointChanges = askedOnce(requests, [
   {
     id: 'swap',
     title: 'two learners replace the other voter',
-    nodes: machines('s1 s2 s3 s4', configuration('s1 s2', 's3 s4'), true),
+    world: cluster('s1 s2 s3 s4', configuration('s1 s2', 's3 s4'), true),
     ...withSilent(['s2'], reconfigure(1, 's1 s3 s4')),
   },
   {
     id: 'joint-removal',
     title: 'both other voters are removed at once',
-    nodes: machines('s1 s2 s3', configuration('s1 s2 s3'), true),
+    world: cluster('s1 s2 s3', configuration('s1 s2 s3'), true),
     ...withSilent(['s2', 's3'], reconfigure(1, 's1')),
   },
 ]);
 
 export const askedOnceTests: readonly Test[] = [
-  ...singleChanges.map((test) => raft.partA.scenario({ ...test, about: raft.clientsStillAnswered })),
-  ...jointChanges.map((test) => raft.partD.scenario({ ...test, about: raft.clientsStillAnswered })),
+  ...singleChanges.map((test) => raft.partA.scenario({ ...test, ownRule: raft.clientsStillAnswered })),
+  ...jointChanges.map((test) => raft.partD.scenario({ ...test, ownRule: raft.clientsStillAnswered })),
 ];

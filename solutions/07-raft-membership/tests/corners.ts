@@ -2,9 +2,8 @@
 import { script, type Test, unscored, withOldMessages } from '#course';
 import * as raft from '#lab/07-raft-membership';
 
-const { addLearner, configuration, EVENTUALLY, machines, orders, promote, reboots, remove, takesOffice, timeout } =
-  raft;
-const { ask, crash, hold, may, restart } = script;
+const { addLearner, configuration, EVENTUALLY, machines, orders, promote, remove, takesOffice, timeout } = raft;
+const { ask, crash, heal, hold, may, reboot, restart, sendsMatching, wait } = script;
 
 const all = { checkQuorum: true };
 const three = configuration('s1 s2 s3');
@@ -18,26 +17,27 @@ export const cornerTests: readonly Test[] = [
   raft.partA.scenario({
     id: 'identical-voters',
     title: 'two identical voters boot at the same instant, and their first elections fail',
-    about: raft.earlierRules.liveness,
-    nodes: machines('s1 s2 s3', configuration('s1 s2', 's3'), { all: raft.tiedTimeouts }),
+    ownRule: raft.earlierRules.liveness,
+    world: raft.reliable(machines('s1 s2 s3', configuration('s1 s2', 's3'), { all: raft.tiedTimeouts })),
     script: raft.breaksTie,
   }),
 
   raft.partA.scenario({
     id: 'leader-dies-during-promotion',
     title: 'a learner is promoted to replace a dead voter, and the leader restarts before that entry reaches anyone',
-    about: raft.changesMade,
-    nodes: machines('s1 s2 s3 s4', configuration('s1 s2 s3', 's4')),
-    requests: raft.retrying(remove(2, 's3'), 's1 s2 s4', 2400),
+    ownRule: raft.changesMade,
+    world: raft.reliable(machines('s1 s2 s3 s4', configuration('s1 s2 s3', 's4')), {
+      requests: raft.retrying(remove(2, 's3'), 's1 s2 s4', 2400),
+    }),
     script: [
-      ...takesOffice('s1'),
+      takesOffice('s1'),
       crash('s3'),
       raft.learnersKeepUp,
       hold({ where: raft.carriesChange }),
       ask('s1', promote(1, 's4')),
-      may(script.sendsMatching({ where: raft.carriesChange }), raft.PROMOTION),
-      ...reboots('s1'),
-      ...raft.reconnect,
+      may(sendsMatching({ where: raft.carriesChange }), raft.PROMOTION),
+      reboot('s1'),
+      heal(),
       raft.mustBeMade(remove(2, 's3'), EVENTUALLY),
     ],
   }),
@@ -45,16 +45,16 @@ export const cornerTests: readonly Test[] = [
   raft.partA.scenario({
     id: 'down-to-one-and-back',
     title: 'a cluster shrinks to one server, which restarts and adds the other again',
-    about: raft.changesMade,
-    nodes: machines('s1 s2', configuration('s1 s2')),
+    ownRule: raft.changesMade,
+    world: raft.reliable(machines('s1 s2', configuration('s1 s2'))),
     script: [
-      ...takesOffice('s1'),
-      ...orders('s1', remove(1, 's2')),
+      takesOffice('s1'),
+      orders('s1', remove(1, 's2')),
       crash('s2'),
-      ...reboots('s1'),
-      ...takesOffice('s1', 'cy'),
-      ...orders('s1', addLearner(2, 's2')),
-      script.wait(raft.MOMENT),
+      reboot('s1'),
+      takesOffice('s1', 'cy'),
+      orders('s1', addLearner(2, 's2')),
+      wait(raft.MOMENT),
       restart('s2'),
       raft.catchesUp('s2', 4, EVENTUALLY),
     ],
@@ -63,13 +63,14 @@ export const cornerTests: readonly Test[] = [
   raft.partB.scenario({
     id: 'successor-dies-as-candidate',
     title: 'the successor crashes as soon as it asks for votes; much later, a client sends a command',
-    about: raft.transferAbandoned,
-    nodes: machines('s1 s2 s3', three, { all, s1: timeout(500) }),
-    requests: raft.retrying(command, 's1 s3', 2000),
+    ownRule: raft.transferAbandoned,
+    world: raft.reliable(machines('s1 s2 s3', three, { all, s1: timeout(500) }), {
+      requests: raft.retrying(command, 's1 s3', 2000),
+    }),
     script: [
-      ...takesOffice('s1'),
+      takesOffice('s1'),
       ask('s1', raft.transfer(1, 's2')),
-      may(script.sendsMatching({ from: 's2', type: 'requestVote' }), raft.CHANGE),
+      may(sendsMatching({ from: 's2', type: 'requestVote' }), raft.CHANGE),
       crash('s2'),
       raft.someoneApplies(command),
     ],
@@ -97,12 +98,12 @@ export const cornerTests: readonly Test[] = [
   raft.partD.scenario({
     id: 'one-for-one',
     title: 'the only voter crashes while it is being replaced; its replacement is left alone, and restarts',
-    about: raft.changesMade,
-    nodes: machines('s1 p1', configuration('p1', 's1'), { all }),
+    ownRule: raft.changesMade,
+    world: raft.reliable(machines('s1 p1', configuration('p1', 's1'), { all })),
     script: [
-      ...raft.leaderOf('p1', 1, [1, raft.change(1, 'p1 + s1'), raft.change(1, 's1')])(0, 3, 2),
+      raft.leaderOf('p1', 1, [1, raft.change(1, 'p1 + s1'), raft.change(1, 's1')])(0, 3, 2),
       raft.mustLead('s1', EVENTUALLY),
-      ...reboots('s1'),
+      reboot('s1'),
       raft.mustLead('s1', EVENTUALLY),
       ask('s1', command),
       raft.someoneApplies(command),
@@ -112,9 +113,9 @@ export const cornerTests: readonly Test[] = [
   raft.partE.scenario({
     id: 'nothing-but-configurations',
     title: 'a follower with compactAfter 1 receives a log without commands, and restarts; then commands follow',
-    about: raft.snapshotInForce,
-    also: [raft.snapshotConfiguration],
-    nodes: machines('s1 p1 p2', configuration('s1 p1 p2'), { all: { ...all, compactAfter: 1 } }),
-    script: [...withoutCommands(0, 5, 5), ...reboots('s1'), ...withoutCommands(5, 8, 8), ...reboots('s1')],
+    ownRule: raft.snapshotInForce,
+    properties: [raft.snapshotConfiguration],
+    world: raft.reliable(machines('s1 p1 p2', configuration('s1 p1 p2'), { all: { ...all, compactAfter: 1 } })),
+    script: [withoutCommands(0, 5, 5), reboot('s1'), withoutCommands(5, 8, 8), reboot('s1')],
   }),
 ];

@@ -2,11 +2,11 @@
  * The scenarios that `lab.json` lists under `duties`. Each checks only its duty's rule, so that no other violation ends
  * the run early. They wait long enough for a slow program, and the operator retries.
  */
-import { type Instruction, script, type Test } from '#course';
+import { type Instruction, type NodePlan, type Script, script, type Test, times } from '#course';
 import * as raft from '#lab/07-raft-membership';
 
 const { configuration, harmIn, machines, promote, put, reconfigure, remove, takesOffice, transfer } = raft;
-const { ask, crash, wait } = script;
+const { ask, crash, expect, hold, restart, wait } = script;
 
 const all = { checkQuorum: true };
 const three = configuration('s1 s2 s3');
@@ -15,51 +15,50 @@ const four = configuration('s1 s2 s3 s4');
 const patient = raft.timeout(800);
 
 /** s1 takes office, the fault strikes, and the operator asks each of `servers` for the change several times. */
-const retried = (change: raft.Change, servers: string, ...fault: Instruction[]) => ({
-  about: raft.changesMade,
-  requests: raft.retrying(change, servers),
-  script: [...takesOffice('s1'), ...fault, raft.mustBeMade(change, raft.EVENTUALLY)],
+const retried = (nodes: readonly NodePlan[], change: raft.Change, servers: string, ...fault: Script) => ({
+  ownRule: raft.changesMade,
+  world: raft.reliable(nodes, { requests: raft.retrying(change, servers) }),
+  script: [takesOffice('s1'), fault, raft.mustBeMade(change, raft.EVENTUALLY)],
 });
 
 const handsOver = [ask('s1', transfer(1, 's2')), raft.mustLead('s2', raft.EVENTUALLY)];
 
 const late = put('bob', 1, 'b');
 const transferFails = (fault: Instruction) => ({
-  about: raft.transferAbandoned,
-  nodes: machines('s1 s2 s3', three),
-  requests: raft.retrying(late, 's1 s2 s3'),
-  script: [...takesOffice('s1'), fault, ask('s1', transfer(1, 's2')), raft.someoneApplies(late)],
+  ownRule: raft.transferAbandoned,
+  world: raft.reliable(machines('s1 s2 s3', three), { requests: raft.retrying(late, 's1 s2 s3') }),
+  script: [takesOffice('s1'), fault, ask('s1', transfer(1, 's2')), raft.someoneApplies(late)],
 });
 
-const outsiderStands = script.expect(
+const outsiderStands = expect(
   raft.becomes('s1', 'candidate'),
   raft.EVENTUALLY,
   'Nobody has told s1 that its removal is committed, but it does not stand for election.',
 );
 
-const commands = raft.times(8, (seq) => raft.commits('s1', put('bob', seq, 'b')));
+const commands = times(8, (i) => raft.commits('s1', put('bob', i + 1, 'b')));
 
 export const dutyTests: readonly Test[] = [
   harmIn('A').scenario({
     id: 'learner-joins',
     title: 'the operator keeps asking two voters to add a learner',
-    about: raft.changesMade,
-    nodes: machines('s1 s2 s3', configuration('s1 s2')),
-    requests: raft.retrying(raft.addLearner(1, 's3'), 's1 s2'),
-    script: [...takesOffice('s1'), raft.catchesUp('s3', 1, raft.EVENTUALLY)],
+    ownRule: raft.changesMade,
+    world: raft.reliable(machines('s1 s2 s3', configuration('s1 s2')), {
+      requests: raft.retrying(raft.addLearner(1, 's3'), 's1 s2'),
+    }),
+    script: [takesOffice('s1'), raft.catchesUp('s3', 1, raft.EVENTUALLY)],
   }),
 
   harmIn('A').scenario({
     id: 'learner-joins-late',
     title: 'a learner is added while it is down; then it boots, and a client keeps sending a command',
-    about: raft.changesMade,
-    nodes: machines('s1 s2 s3 s4', three),
-    requests: raft.retrying(late, 's1'),
+    ownRule: raft.changesMade,
+    world: raft.reliable(machines('s1 s2 s3 s4', three), { requests: raft.retrying(late, 's1') }),
     script: [
       crash('s4'),
-      ...takesOffice('s1'),
-      ...raft.orders('s1', raft.addLearner(1, 's4')),
-      script.restart('s4'),
+      takesOffice('s1'),
+      raft.orders('s1', raft.addLearner(1, 's4')),
+      restart('s4'),
       raft.catchesUp('s4', 1, raft.EVENTUALLY),
     ],
   }),
@@ -67,45 +66,52 @@ export const dutyTests: readonly Test[] = [
   harmIn('A').scenario({
     id: 'third-voter',
     title: 'two voters have a learner, and the operator keeps asking to promote it',
-    nodes: machines('s1 s2 s3', configuration('s1 s2', 's3'), { s1: patient }),
-    ...retried(promote(1, 's3'), 's1 s2'),
+    ...retried(machines('s1 s2 s3', configuration('s1 s2', 's3'), { s1: patient }), promote(1, 's3'), 's1 s2'),
   }),
 
   harmIn('A').scenario({
     id: 'learner-steps-in',
     title: 'one of three voters dies, and the operator keeps asking to promote the learner',
-    nodes: machines('s1 s2 s3 s4', configuration('s1 s2 s3', 's4'), { s1: patient }),
-    ...retried(promote(1, 's4'), 's1 s2', crash('s3')),
+    ...retried(
+      machines('s1 s2 s3 s4', configuration('s1 s2 s3', 's4'), { s1: patient }),
+      promote(1, 's4'),
+      's1 s2',
+      crash('s3'),
+    ),
   }),
 
   harmIn('A').scenario({
     id: 'dead-follower-removed',
     title: 'one of three voters dies, and the operator keeps asking to remove it',
-    nodes: machines('s1 s2 s3', three),
-    ...retried(remove(1, 's3'), 's1 s2', crash('s3')),
+    ...retried(machines('s1 s2 s3', three), remove(1, 's3'), 's1 s2', crash('s3')),
   }),
 
   harmIn('A').scenario({
     id: 'dead-leader-removed',
     title: 'the leader of four voters dies, and the operator keeps asking to remove it',
-    nodes: machines('s1 s2 s3 s4', four, { s2: raft.timeout(400) }),
-    ...retried(remove(1, 's1'), 's2 s3 s4', wait(raft.PATIENCE), crash('s1')),
+    ...retried(
+      machines('s1 s2 s3 s4', four, { s2: raft.timeout(400) }),
+      remove(1, 's1'),
+      's2 s3 s4',
+      wait(raft.PATIENCE),
+      crash('s1'),
+    ),
   }),
 
   harmIn('B').scenario({
     id: 'idle-transfer',
     title: 'the leader of an idle cluster is asked to hand over',
-    about: raft.transferCompletes,
-    nodes: machines('s1 s2 s3', three, { s1: patient }),
-    script: [...takesOffice('s1'), wait(raft.PATIENCE), ...handsOver],
+    ownRule: raft.transferCompletes,
+    world: raft.reliable(machines('s1 s2 s3', three, { s1: patient })),
+    script: [takesOffice('s1'), wait(raft.PATIENCE), handsOver],
   }),
 
   harmIn('B').scenario({
     id: 'transfer-behind-a-command',
     title: 'a leader is asked to hand over while a command is in flight',
-    about: raft.transferCompletes,
-    nodes: machines('s1 s2', configuration('s1 s2'), { s1: patient }),
-    script: [...takesOffice('s1'), ask('s1', late), wait(1), ...handsOver],
+    ownRule: raft.transferCompletes,
+    world: raft.reliable(machines('s1 s2', configuration('s1 s2'), { s1: patient })),
+    script: [takesOffice('s1'), ask('s1', late), wait(1), handsOver],
   }),
 
   harmIn('B').scenario({
@@ -117,61 +123,63 @@ export const dutyTests: readonly Test[] = [
   harmIn('B').scenario({
     id: 'transfer-unheard',
     title: 'timeoutNow never arrives; much later, a client sends a command',
-    ...transferFails(script.hold({ type: 'timeoutNow' })),
+    ...transferFails(hold({ type: 'timeoutNow' })),
   }),
 
   harmIn('C').scenario({
     id: 'leader-of-two-leaves',
     title: 'the operator keeps asking two voters to remove their leader',
-    nodes: machines('s1 s2', configuration('s1 s2'), { all, s1: patient }),
-    ...retried(remove(1, 's1'), 's1 s2'),
+    ...retried(machines('s1 s2', configuration('s1 s2'), { all, s1: patient }), remove(1, 's1'), 's1 s2'),
   }),
 
   harmIn('C').scenario({
     id: 'leader-of-four-leaves',
     title: 'the operator keeps asking four voters to remove their leader',
-    nodes: machines('s1 s2 s3 s4', four, { all, s1: patient }),
-    ...retried(remove(1, 's1'), 's1 s2 s3 s4'),
+    ...retried(machines('s1 s2 s3 s4', four, { all, s1: patient }), remove(1, 's1'), 's1 s2 s3 s4'),
   }),
 
   harmIn('C').scenario({
     id: 'removal-in-doubt',
     title: 'a voter receives its own removal, and never hears from its leader again',
-    about: raft.outsiderStands,
-    nodes: machines('s1 p1 p2', configuration('s1 p1 p2'), { all }),
-    script: [...raft.leaderOf('p1', 1, [1, 1, raft.change(1, 'p1 p2')])(0, 3, 1), outsiderStands],
+    ownRule: raft.outsiderStands,
+    world: raft.reliable(machines('s1 p1 p2', configuration('s1 p1 p2'), { all })),
+    script: [raft.leaderOf('p1', 1, [1, 1, raft.change(1, 'p1 p2')])(0, 3, 1), outsiderStands],
   }),
 
   harmIn('C').scenario({
     id: 'removal-on-one-disk',
     title: 'one of two voters boots with its own removal, which the other lacks',
-    about: raft.outsiderStands,
-    nodes: machines('s1 p1', configuration('s1 p1'), { all, s1: { log: [1, raft.change(1, 'p1')] } }),
+    ownRule: raft.outsiderStands,
+    world: raft.reliable(machines('s1 p1', configuration('s1 p1'), { all, s1: { log: [1, raft.change(1, 'p1')] } })),
     script: [outsiderStands],
   }),
 
   harmIn('D').scenario({
     id: 'dead-voter-swapped',
     title: 'one of three voters dies, and the operator keeps asking to replace it with the learner in one change',
-    nodes: machines('s1 s2 s3 s4', configuration('s1 s2 s3', 's4'), { all, s1: patient }),
-    ...retried(reconfigure(1, 's1 s2 s4'), 's1 s2', crash('s3')),
+    ...retried(
+      machines('s1 s2 s3 s4', configuration('s1 s2 s3', 's4'), { all, s1: patient }),
+      reconfigure(1, 's1 s2 s4'),
+      's1 s2',
+      crash('s3'),
+    ),
   }),
 
   harmIn('D').scenario({
     id: 'four-to-two-at-once',
     title: 'the operator keeps asking to remove two of four voters in one change',
-    nodes: machines('s1 s2 s3 s4', four, { all }),
-    ...retried(reconfigure(1, 's1 s2'), 's1 s2'),
+    ...retried(machines('s1 s2 s3 s4', four, { all }), reconfigure(1, 's1 s2'), 's1 s2'),
   }),
 
   harmIn('D').scenario({
     id: 'joint-left-behind',
     title: 'the leader that appended a joint configuration is gone, and its successor receives a command',
-    about: raft.changesMade,
-    nodes: machines('s1 s2 s3 p1', configuration('s1 s2 p1', 's3'), { all }),
-    requests: [{ at: 1000, node: 's1', request: late }],
+    ownRule: raft.changesMade,
+    world: raft.reliable(machines('s1 s2 s3 p1', configuration('s1 s2 p1', 's3'), { all }), {
+      requests: [{ at: 1000, node: 's1', request: late }],
+    }),
     script: [
-      ...raft.leaderOf('p1', 1, [1, raft.change(1, 's1 s2 p1 + s1 s2 s3')])(0, 2, 1),
+      raft.leaderOf('p1', 1, [1, raft.change(1, 's1 s2 p1 + s1 s2 s3')])(0, 2, 1),
       raft.mustBeMade(reconfigure(1, 's1 s2 s3'), raft.EVENTUALLY),
     ],
   }),
@@ -179,27 +187,16 @@ export const dutyTests: readonly Test[] = [
   harmIn('E').scenario({
     id: 'learner-needs-a-snapshot',
     title: 'a learner is added after the first entries are discarded',
-    about: raft.earlierRules.liveness,
-    nodes: machines('s1 s2 s3', configuration('s1 s2'), { all: { ...all, compactAfter: 2 } }),
-    script: [
-      ...takesOffice('s1'),
-      ...commands,
-      ask('s1', raft.addLearner(1, 's3')),
-      ...raft.catchesUpBySnapshot('s3', 3),
-    ],
+    ownRule: raft.earlierRules.liveness,
+    world: raft.reliable(machines('s1 s2 s3', configuration('s1 s2'), { all: { ...all, compactAfter: 2 } })),
+    script: [takesOffice('s1'), commands, ask('s1', raft.addLearner(1, 's3')), raft.catchesUpBySnapshot('s3', 3)],
   }),
 
   harmIn('E').scenario({
     id: 'voter-needs-a-snapshot',
     title: 'a voter is down until the entries that it misses are discarded',
-    about: raft.earlierRules.liveness,
-    nodes: machines('s1 s2 s3', three, { all: { ...all, compactAfter: 1 } }),
-    script: [
-      crash('s3'),
-      ...takesOffice('s1'),
-      ...commands,
-      script.restart('s3'),
-      ...raft.catchesUpBySnapshot('s3', 3),
-    ],
+    ownRule: raft.earlierRules.liveness,
+    world: raft.reliable(machines('s1 s2 s3', three, { all: { ...all, compactAfter: 1 } })),
+    script: [crash('s3'), takesOffice('s1'), commands, restart('s3'), raft.catchesUpBySnapshot('s3', 3)],
   }),
 ];

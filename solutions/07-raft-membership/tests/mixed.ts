@@ -1,27 +1,28 @@
 /** Lab 07 C: the student's servers (s1, s2, …) in one cluster with the solution's (r1, r2, …). */
-import { type Instruction, type NodeId, script, type Test } from '#course';
+import { type NodeId, type Script, script, type Test } from '#course';
 import * as raft from '#lab/07-raft-membership';
 
+const { ask, isolate, wait } = script;
 const { configuration, machines, makes, serves } = raft;
 
 /**
  * `first` repairs a short log and a conflicting one, adds `spare` and hands over; `second` reads, and removes `first`.
  */
 function story(first: NodeId, second: NodeId, third: NodeId, spare: NodeId) {
-  const instructions: Instruction[] = [
+  const instructions: Script = [
     raft.mustLead(first, 700),
-    script.ask(first, raft.put('ann', 1, 'a')),
-    ...[second, third].map((node) => raft.mustApply(node, raft.put('ann', 1, 'a'), raft.REPAIR)),
-    ...makes(first, raft.addLearner(1, spare)),
-    script.wait(raft.REPAIR),
-    ...makes(first, raft.promote(2, spare)),
-    script.ask(first, raft.transfer(3, second)),
+    ask(first, raft.put('ann', 1, 'a')),
+    [second, third].map((node) => raft.mustApply(node, raft.put('ann', 1, 'a'), raft.REPAIR)),
+    makes(first, raft.addLearner(1, spare)),
+    wait(raft.REPAIR),
+    makes(first, raft.promote(2, spare)),
+    ask(first, raft.transfer(3, second)),
     raft.mustLead(second),
-    ...raft.commits(second, raft.put('cy', 1, 'c', 'y')), // until then it may drop a read
-    ...raft.gets(second, raft.read('ann', 2), 'a'),
-    ...makes(second, raft.remove(4, first)),
-    ...raft.cutOff(first, third),
-    ...serves(second, 'bob'),
+    raft.commits(second, raft.put('cy', 1, 'c', 'y')), // until then it may drop a read
+    raft.gets(second, raft.read('ann', 2), 'a'),
+    makes(second, raft.remove(4, first)),
+    isolate(first, third),
+    serves(second, 'bob'),
   ];
   const nodes = machines(`${first} ${second} ${third} ${spare}`, configuration(`${first} ${second} ${third}`), {
     all: { checkQuorum: true, term: 3 },
@@ -29,7 +30,7 @@ function story(first: NodeId, second: NodeId, third: NodeId, spare: NodeId) {
     [second]: { log: [1] },
     [third]: { log: [1, 1, 1, 2, 2, 2] },
   });
-  return { about: raft.mixedClusterWorks, nodes, script: instructions };
+  return { ownRule: raft.mixedClusterWorks, world: raft.reliable(nodes), script: instructions };
 }
 
 export const mixedTests: readonly Test[] = [

@@ -2,9 +2,10 @@
  * Lab 07 A: servers start from the largest state that the handout promises. Few runs of a storm are this large, so
  * these scenarios make sure that a size limit is caught whatever the student's seeds.
  */
-import { script, type Test } from '#course';
+import { script, type Test, times } from '#course';
 import * as raft from '#lab/07-raft-membership';
 
+const { crash, reboot, wait } = script;
 const { change, configuration, leaderOf, machines, makes, promises, takesOffice } = raft;
 const { scenario } = raft.partA;
 
@@ -23,13 +24,13 @@ const ids = Array.from({ length: MACHINES }, (_, i) => `s${i + 1}`);
 const last = `s${MACHINES}`;
 
 const rolledBackTo = (log: readonly (number | raft.Entry)[]) => ({
-  about: raft.rolledBack,
-  nodes: machines('s1 p1 p2 p3', configuration('s1 p1 p2'), { s1: { log } }),
+  ownRule: raft.rolledBack,
+  world: raft.reliable(machines('s1 p1 p2 p3', configuration('s1 p1 p2'), { s1: { log } })),
   script: [
-    ...leaderOf('p1', 1, [...log, change(1, 's1 p1 p2 p3')])(ENTRIES, ENTRIES + 1, 2),
-    ...leaderOf('p2', 2, [...log, 2])(ENTRIES, ENTRIES + 1, 2),
-    ...raft.reboots('s1'),
-    script.wait(1),
+    leaderOf('p1', 1, [...log, change(1, 's1 p1 p2 p3')])(ENTRIES, ENTRIES + 1, 2),
+    leaderOf('p2', 2, [...log, 2])(ENTRIES, ENTRIES + 1, 2),
+    reboot('s1'),
+    wait(1),
   ],
 });
 
@@ -49,31 +50,30 @@ export const sizeTests: readonly Test[] = [
   scenario({
     id: 'many-changes',
     title: `the only voter is asked for ${IN_A_ROW} changes in one term`,
-    about: raft.changesMade,
-    nodes: machines('s1 s2', configuration('s1')),
-    until: (IN_A_ROW + 5) * raft.CHANGE,
+    ownRule: raft.changesMade,
+    world: raft.reliable(machines('s1 s2', configuration('s1')), { until: (IN_A_ROW + 5) * raft.CHANGE }),
     script: [
-      script.crash('s2'),
-      ...takesOffice('s1'),
-      ...raft.times(IN_A_ROW, (id) => makes('s1', id % 2 === 1 ? raft.addLearner(id, 's2') : raft.remove(id, 's2'))),
+      crash('s2'),
+      takesOffice('s1'),
+      times(IN_A_ROW, (i) => makes('s1', i % 2 === 0 ? raft.addLearner(i + 1, 's2') : raft.remove(i + 1, 's2'))),
     ],
   }),
 
   scenario({
     id: 'many-voters',
     title: `the last of ${MACHINES} voters is removed and added again; then only the leader and the last ones are up`,
-    about: raft.changesMade,
-    nodes: machines(ids.join(' '), configuration(ids.join(' '))),
+    ownRule: raft.changesMade,
+    world: raft.reliable(machines(ids.join(' '), configuration(ids.join(' ')))),
     script: [
-      ...takesOffice('s1'),
-      ...makes('s1', raft.remove(1, last)),
-      ...makes('s1', raft.addLearner(2, last)),
+      takesOffice('s1'),
+      makes('s1', raft.remove(1, last)),
+      makes('s1', raft.addLearner(2, last)),
       raft.learnersKeepUp,
-      ...makes('s1', raft.promote(3, last)),
-      ...ids.slice(1, raft.majorityOf(ids)).map(script.crash),
-      ...raft.serves('s1', 'bob'),
-      script.crash(last),
-      ...raft.tries('s1', raft.put('cy', 1, 'c')),
+      makes('s1', raft.promote(3, last)),
+      ids.slice(1, raft.majorityOf(ids)).map(crash),
+      raft.serves('s1', 'bob'),
+      crash(last),
+      raft.tries('s1', raft.put('cy', 1, 'c')),
     ],
   }),
 ];

@@ -1,8 +1,9 @@
 /** Lab 07 E: configurations in snapshots. */
-import { type Instruction, script, type Test, unscored, within } from '#course';
+import { type Script, script, type Test, times, unscored, within } from '#course';
 import * as raft from '#lab/07-raft-membership';
 import { grownAndSplit } from './rivals.ts';
 
+const { crash, crashInside, expect, restart, wait } = script;
 const { change, configuration, leaderOf, machines, put } = raft;
 const { scenario, storm } = raft.partE;
 
@@ -15,7 +16,7 @@ const promoted = [1, change(1, FIVE), 1, 1, 1];
  * The nth round: p1 leaves s1 a configuration, which the snapshot of p2 replaces. s1 crashes after n effects of
  * installing it.
  */
-function crashesWhileInstalling(nth: number): Instruction[] {
+function crashesWhileInstalling(nth: number): Script {
   const before = Array.from({ length: 5 * (nth - 1) }, (_, i) => 2 * Math.floor(i / 5) + 2);
   const old = 2 * nth - 1;
   const term = 2 * nth;
@@ -23,14 +24,14 @@ function crashesWhileInstalling(nth: number): Instruction[] {
   const log = [...before, term, term, term, term, term];
   const snapshot = raft.says('p2', raft.messagesOf(term, log, FIVE.split(' ')).snapshot(base + 2));
   return [
-    ...leaderOf('p1', old, [...before, old, old, change(old, 's1 p1 p2 p3')])(base, base + 3, base),
-    ...raft.says('p2', raft.heartbeat(term)),
-    { kind: 'crash-inside', node: 's1', keep: nth },
-    ...snapshot,
-    script.restart('s1'),
-    script.wait(1),
-    ...snapshot,
-    ...leaderOf('p2', term, log)(base + 2, base + 5, base + 2),
+    leaderOf('p1', old, [...before, old, old, change(old, 's1 p1 p2 p3')])(base, base + 3, base),
+    raft.says('p2', raft.heartbeat(term)),
+    crashInside('s1', nth),
+    snapshot,
+    restart('s1'),
+    wait(1),
+    snapshot,
+    leaderOf('p2', term, log)(base + 2, base + 5, base + 2),
   ];
 }
 
@@ -39,32 +40,32 @@ export const snapshotTests: readonly Test[] = [
     id: 'snapshot-before-commit',
     title:
       'a follower takes a snapshot between the append of a configuration and its commit, and the entry is overwritten',
-    about: raft.snapshotConfiguration,
-    also: [raft.snapshotInForce],
-    nodes: machines(FIVE, configuration(FOUR, 's1'), { all }),
+    ownRule: raft.snapshotConfiguration,
+    properties: [raft.snapshotInForce],
+    world: raft.reliable(machines(FIVE, configuration(FOUR, 's1'), { all })),
     script: [
-      ...leaderOf('p1', 1, [...promoted, change(1, 's1 p1 p2 p3')])(0, 6, 5),
-      ...leaderOf('p2', 2, [...promoted, 2])(5, 6),
+      leaderOf('p1', 1, [...promoted, change(1, 's1 p1 p2 p3')])(0, 6, 5),
+      leaderOf('p2', 2, [...promoted, 2])(5, 6),
     ],
   }),
 
   scenario({
     id: 'snapshot-before-change',
     title: 'a follower receives a snapshot that ends before the latest configuration in its log',
-    about: raft.snapshotConfiguration,
-    nodes: machines(FIVE, configuration(FIVE), { all }),
+    ownRule: raft.snapshotConfiguration,
+    world: raft.reliable(machines(FIVE, configuration(FIVE), { all })),
     script: [
-      ...leaderOf('p1', 1, [1, 1, 1, change(1, 's1 p1 p2 p3')])(0, 4),
-      ...raft.says('p1', raft.messagesOf(1, [1, 1], FIVE.split(' ')).snapshot(2)),
-      ...leaderOf('p1', 1, [1, 1, 1, change(1, 's1 p1 p2 p3'), 1, 1])(4, 6, 6),
+      leaderOf('p1', 1, [1, 1, 1, change(1, 's1 p1 p2 p3')])(0, 4),
+      raft.says('p1', raft.messagesOf(1, [1, 1], FIVE.split(' ')).snapshot(2)),
+      leaderOf('p1', 1, [1, 1, 1, change(1, 's1 p1 p2 p3'), 1, 1])(4, 6, 6),
     ],
   }),
 
   scenario({
     id: 'snapshot-while-joint',
     title: 'a follower takes a snapshot while a joint configuration is in force',
-    about: raft.snapshotConfiguration,
-    nodes: machines('s1 p1 p2', configuration('p1 p2', 's1'), { all }),
+    ownRule: raft.snapshotConfiguration,
+    world: raft.reliable(machines('s1 p1 p2', configuration('p1 p2', 's1'), { all })),
     script: leaderOf('p1', 1, [1, change(1, 'p1 p2 + s1 p1'), 1, 1, 1])(0, 5, 5),
   }),
 
@@ -72,12 +73,12 @@ export const snapshotTests: readonly Test[] = [
     id: 'outsider-after-snapshot',
     title:
       'the entry that made a server a voter is discarded; then it receives its own removal, which is not committed',
-    about: raft.earlierRules.liveness,
-    also: [raft.snapshotConfiguration],
-    nodes: machines(FIVE, configuration(FOUR, 's1'), { all }),
+    ownRule: raft.earlierRules.liveness,
+    properties: [raft.snapshotConfiguration],
+    world: raft.reliable(machines(FIVE, configuration(FOUR, 's1'), { all })),
     script: [
-      ...leaderOf('p1', 1, [...promoted, change(1, FOUR)])(0, 6, 5),
-      script.expect(
+      leaderOf('p1', 1, [...promoted, change(1, FOUR)])(0, 6, 5),
+      expect(
         raft.becomes('s1', 'candidate'),
         450,
         'Index 2 makes s1 a voter, and nobody has told it that its removal at index 6 is committed, but it does not ' +
@@ -91,31 +92,31 @@ export const snapshotTests: readonly Test[] = [
     title:
       'a snapshot replaces a log with a configuration, and the follower crashes after each effect in turn; ' +
       'then its log grows again',
-    about: unscored(raft.snapshotInForce),
-    nodes: machines(FIVE, configuration(FIVE), { all: { ...all, compactAfter: 30 } }),
-    script: raft.times(6, crashesWhileInstalling),
+    ownRule: unscored(raft.snapshotInForce),
+    world: raft.reliable(machines(FIVE, configuration(FIVE), { all: { ...all, compactAfter: 30 } })),
+    script: [1, 2, 3, 4, 5, 6].map(crashesWhileInstalling),
   }),
 
   scenario({
     id: 'snapshot-to-new-server',
     title: 'a new server receives its first configuration in a snapshot',
-    about: raft.snapshotInForce,
-    nodes: machines('s1 s2', configuration('s1'), { all }),
+    ownRule: raft.snapshotInForce,
+    world: raft.reliable(machines('s1 s2', configuration('s1'), { all })),
     script: [
-      script.crash('s2'),
-      ...raft.takesOffice('s1'),
-      ...raft.orders('s1', raft.addLearner(1, 's2')),
-      ...raft.times(3, (seq) => raft.commits('s1', put('bob', seq, 'b'))),
-      script.restart('s2'),
-      script.wait(raft.REPAIR),
+      crash('s2'),
+      raft.takesOffice('s1'),
+      raft.orders('s1', raft.addLearner(1, 's2')),
+      times(3, (i) => raft.commits('s1', put('bob', i + 1, 'b'))),
+      restart('s2'),
+      wait(raft.REPAIR),
     ],
   }),
 
   scenario({
     id: 'snapshot-from-a-stranger',
     title: 'a voter that has missed two changes receives a snapshot from the new server, which leads a later term',
-    about: raft.snapshotInForce,
-    nodes: machines('s1 p1 p2 p3', configuration('s1 p1 p2'), { all }),
+    ownRule: raft.snapshotInForce,
+    world: raft.reliable(machines('s1 p1 p2 p3', configuration('s1 p1 p2'), { all })),
     script: raft.says('p3', raft.messagesOf(2, [1, 1, 1, 2], ['s1', 'p1', 'p2', 'p3']).snapshot(4)),
   }),
 

@@ -4,12 +4,14 @@ import {
   drawFaults,
   type Fault,
   type FaultProfile,
+  filters,
   type Json,
   type MessageFilter,
   maybe,
   type NodeId,
   type NodePlan,
   type PlannedWorld,
+  type RequestPlan,
   typed,
   type WorldPlan,
 } from '#course';
@@ -41,6 +43,21 @@ function replicating({ options, storage, ...node }: NodePlan, more: Setup = {}):
 
 /** The heartbeat interval in scripts, in ms. */
 export const INTERVAL = 100;
+
+interface ScriptSetting {
+  /** The message delay in ms. Default: `DELAY`. */
+  readonly delay?: number;
+  /** Requests that arrive at fixed times, while the script waits. */
+  readonly requests?: readonly RequestPlan[];
+  /** When the run ends even if the script has not, in ms. */
+  readonly until?: number;
+}
+
+/** A world for a script. Its links deliver every message in order, unless the script says otherwise. */
+export function reliable(nodes: readonly NodePlan[], setting: ScriptSetting = {}): PlannedWorld {
+  const { delay = raft.DELAY, requests = [], until = 100_000 } = setting;
+  return raft.calm(nodes, until, { requests, network: { delay, fifo: true } });
+}
 
 /**
  * s1, s2, …, and `played` scripted servers. Unless its setup says otherwise, s1 times out after 200 ms, and the others
@@ -91,7 +108,7 @@ export function stormy(
       : options;
     return replicating(isSlow ? { writeLatency: [0, min / 40], ...node } : node, more);
   });
-  const network = { delay: plan.network.delay, filters: filters(draw, ids, mix, max) };
+  const network = { delay: plan.network.delay, filters: filtersOf(draw, ids, mix, max) };
   const faults = [
     ...(plan.faults ?? []).filter(({ kind }) => crashes || kind !== 'crash'),
     ...isolations(draw, ids, mix, max),
@@ -138,15 +155,10 @@ function isolations(draw: Draw, ids: readonly NodeId[], timeouts: number, timeou
 }
 
 /** During a blackout, few of a leader's requests get through, so it is replaced and leaves entries on a minority. */
-function filters(draw: Draw, ids: readonly NodeId[], timeouts: number, timeout: number): MessageFilter[] {
-  const blackouts = Array.from({ length: Math.ceil(timeouts / 5) }, (_, i): MessageFilter => {
+function filtersOf(draw: Draw, ids: readonly NodeId[], timeouts: number, timeout: number): MessageFilter[] {
+  const blackouts = Array.from({ length: Math.ceil(timeouts / 5) }, (_, i) => {
     const from = draw.between(1, timeouts - 1, 'blackout', i) * timeout;
-    return {
-      window: [from, from + timeout],
-      type: ['appendEntries', 'installSnapshot'],
-      chance: 0.9,
-      then: { kind: 'drop' },
-    };
+    return filters.drop({ window: [from, from + timeout], type: ['appendEntries', 'installSnapshot'], chance: 0.9 });
   });
   const profile: FaultProfile = {
     timeUnit: timeout,

@@ -1,17 +1,15 @@
 /** The scenarios that try the liberties of `liberties.ts`, or give a program the occasion to take them. */
-import { type Instruction, type NodePlan, type Rule, script, type Test, typed } from '#course';
+import { type NodePlan, type Rule, type Script, script, type Test, times } from '#course';
 import * as raft from '#lab/shared/raft';
 import type { part } from '../protocol.ts';
-import type { ReplicationTypes } from '../rules/log-rule.ts';
 import { readConfirmed } from '../rules/replies.ts';
-import { INTERVAL, servers } from './clusters.ts';
+import { INTERVAL, reliable, servers } from './clusters.ts';
 import { LARGE, ranges } from './domain.ts';
-import { PlayedServer } from './played-server.ts';
+import { withPlayedFollower } from './played-follower.ts';
 import {
   applies,
   asks,
   commits,
-  cutOff,
   EVENTUALLY,
   isOfTerm,
   leads,
@@ -22,55 +20,43 @@ import {
   put,
   REPAIR,
   read,
-  reboots,
-  reconnect,
   scriptedLeader,
 } from './script-words.ts';
 
-/** A played server outputs the messages that it receives. */
-const { workload } = typed<Omit<ReplicationTypes, 'output'> & { readonly output: raft.RaftMessage }>();
+const { ask, heal, hold, isolate, may, reboot, wait } = script;
 
 interface Setting {
   readonly scenario: ReturnType<typeof part>['scenario'];
   /** s1, with entries of these terms, and this many played voters. */
   readonly cluster: (log: number[], played: number) => readonly NodePlan[];
   /** What the scenarios are about, if they expect nothing themselves. */
-  readonly about: Rule;
+  readonly ownRule: Rule;
   /** The rule that a command is applied. */
   readonly liveness: Rule;
 }
 
 export function libertyScenarios(setting: Setting): Test[] {
-  const { scenario, cluster, about } = setting;
-  const withStaleTail = { about, nodes: cluster([1, 1, 1], 4) };
+  const { scenario, cluster, ownRule } = setting;
+  const withStaleTail = { ownRule, world: reliable(cluster([1, 1, 1], 4)) };
   const { sends } = scriptedLeader('p1', 2, [1, ...Array(LARGE.batch).fill(2)]);
-  const restart = [...reboots('s1'), script.wait(1)];
   return [
     scenario({
       ...withStaleTail,
       id: 'commit-ahead',
       title: 'a leader sends entries that it has already committed, one by one, to a follower with a stale tail',
-      script: [...sends(0, 1, 3), ...restart, ...sends(1, 1, 3), ...sends(1, 2, 5), ...sends(2, 3, 5)],
+      script: [sends(0, 1, 3), reboot('s1'), wait(1), sends(1, 1, 3), sends(1, 2, 5), sends(2, 3, 5)],
     }),
     scenario({
       ...withStaleTail,
       id: 'heartbeat-ahead',
       title: 'a follower with a stale tail receives requests with one entry and with none, at several indices',
-      script: [
-        sends(4, 5),
-        sends(4, 4),
-        sends(3, 4),
-        sends(2, 2),
-        sends(0, 1, 3),
-        sends(1, 1, 3),
-        sends(1, 2, 2),
-      ].flat(),
+      script: [sends(4, 5), sends(4, 4), sends(3, 4), sends(2, 2), sends(0, 1, 3), sends(1, 1, 3), sends(1, 2, 2)],
     }),
     scenario({
       ...withStaleTail,
       id: 'small-batches',
       title: 'a follower receives batches that conflict with its log, overlap it and extend it',
-      script: [...sends(0, 3), ...sends(2, 5), ...sends(5, 7, 7)],
+      script: [sends(0, 3), sends(2, 5), sends(5, 7, 7)],
     }),
     scenario({
       ...withStaleTail,
@@ -79,71 +65,53 @@ export function libertyScenarios(setting: Setting): Test[] {
       script: sends(1, 1 + LARGE.batch),
     }),
     hintsLeftOut(setting),
-    scenario({ ...raft.bothRefuse, about, nodes: cluster([], 2) }),
+    scenario({ ...raft.bothRefuse, ownRule, world: reliable(cluster([], 2)) }),
   ];
 }
 
 function hintsLeftOut({ scenario, cluster, liveness }: Setting): Test {
   const command = put('ann', 1, 'a');
-  return withPlayedFollower(scenario, {
+  return scenario({
     id: 'hints-left-out',
     title: 'one follower refuses a request from the leader’s earlier term, and the other’s log is too short',
-    about: liveness,
-    nodes: cluster([1, 1], 2),
+    ownRule: liveness,
+    world: withPlayedFollower(reliable(cluster([1, 1], 2))),
     script: [
-      script.releaseAll,
+      heal('late'),
       leads('s1'),
-      ...raft.says('p2', raft.appendReply(2, false)),
-      script.ask('s1', command),
+      raft.says('p2', raft.appendReply(2, false)),
+      ask('s1', command),
       mustApply('s1', command, REPAIR),
-      script.wait(INTERVAL),
+      wait(INTERVAL),
     ],
   });
 }
 
 export const oldRoundRefused = (scenario: Setting['scenario']): Test =>
-  withPlayedFollower(scenario, {
+  scenario({
     id: 'old-round-refused',
     title: 'a leader restarts and stands again; a follower’s refusals of its old requests arrive after a read',
-    about: readConfirmed,
-    nodes: servers([{ term: 1 }], 2),
+    ownRule: readConfirmed,
+    world: withPlayedFollower(reliable(servers([{ term: 1 }], 2))),
     script: [
-      script.releaseAll,
+      heal('late'),
       leads('s1'),
-      ...asks('s1', put('ann', 1, 'a')),
-      ...raft.times(3, (seq) => asks('s1', read('bob', seq))),
-      script.hold({ from: 's1', where: isOfTerm(2) }),
-      ...asks('s1', read('bob', 4)),
-      ...reboots('s1'),
+      asks('s1', put('ann', 1, 'a')),
+      times(3, (i) => asks('s1', read('bob', i + 1))),
+      hold({ from: 's1', where: isOfTerm(2) }),
+      asks('s1', read('bob', 4)),
+      reboot('s1'),
       leads('s1'),
-      ...asks('s1', put('ann', 2, 'b')),
-      script.releaseAll,
-      script.hold({ from: 'p1' }),
-      script.wait(MOMENT),
-      script.ask('s1', read('cy', 1)),
-      script.wait(INTERVAL + MOMENT),
-      script.releaseAll,
-      script.wait(2 * INTERVAL),
+      asks('s1', put('ann', 2, 'b')),
+      heal('late'),
+      hold({ from: 'p1' }),
+      wait(MOMENT),
+      ask('s1', read('cy', 1)),
+      wait(INTERVAL + MOMENT),
+      heal('late'),
+      wait(2 * INTERVAL),
     ],
   });
-
-/** A scenario in which p1 answers s1 as a correct follower. It starts in term 1, with an empty log. */
-function withPlayedFollower(scenario: Setting['scenario'], definition: Parameters<typeof scenario>[0]): Test {
-  const cluster = definition.nodes.map(({ id }) => id);
-  // With `cluster` among its options, a played server passes on what it receives.
-  const nodes = definition.nodes.map((node) =>
-    node.id === 'p1' ? { ...node, options: { ...(node.options as raft.ReplicationOptions), cluster } } : node,
-  );
-  const test = scenario({ ...definition, nodes });
-  const follower = workload<PlayedServer>({
-    init: () => ({ state: new PlayedServer('p1', messagesOf(1, []).snapshot(0), 1) }),
-    onOutput(state, node, request) {
-      const message = node === 'p1' ? state.answer('s1', request) : undefined;
-      return { state, requests: message === undefined ? [] : [{ node, after: 0, request: { to: 's1', message } }] };
-    },
-  });
-  return { ...test, world: { ...test.world, workload: follower } };
-}
 
 // ── Occasions to take a liberty ─────────────────────────────────────────────────────────────────────────────────────
 
@@ -151,15 +119,15 @@ function withPlayedFollower(scenario: Setting['scenario'], definition: Parameter
 export const backlog: readonly number[] = Array(2 * ranges.maxEntries.to + 1).fill(1);
 
 /** s1 and s2 commit their logs while s3 is cut off. `meanwhile` starts when s3 is back, and has yet to catch up. */
-export function returnsToBacklog(meanwhile: readonly Instruction[] = []): Instruction[] {
+export function returnsToBacklog(meanwhile: Script = []): Script {
   const command = put('ann', 1, 'a');
   return [
-    ...cutOff('s3'),
+    isolate('s3'),
     leads('s1'),
-    ...commits('s1', command),
-    ...reconnect,
-    ...meanwhile,
-    script.may(applies('s3', command), EVENTUALLY),
+    commits('s1', command),
+    heal(),
+    meanwhile,
+    may(applies('s3', command), EVENTUALLY),
   ];
 }
 
@@ -173,11 +141,11 @@ export const longBacklog = {
  * s1 starts in term 2. It receives these messages of term 1 without a leader, after a vote, with a leader, and as a
  * candidate.
  */
-export function fromOldLeader(messages: readonly raft.RaftMessage[]): Instruction[] {
-  const arrive = [...messages.flatMap((it) => raft.says('p1', it)), script.wait(MOMENT)];
-  const timesOut = script.may(raft.becomes('s1', 'candidate'), PATIENCE);
+export function fromOldLeader(messages: readonly raft.RaftMessage[]): Script {
+  const arrive = [messages.map((it) => raft.says('p1', it)), wait(MOMENT)];
+  const timesOut = may(raft.becomes('s1', 'candidate'), PATIENCE);
   const votes = raft.says('p2', { type: 'requestVote', term: 2, lastLogIndex: 0, lastLogTerm: 0 });
-  return [...arrive, ...votes, ...arrive, ...raft.says('p2', raft.heartbeat(2)), ...arrive, timesOut, ...arrive];
+  return [arrive, votes, arrive, raft.says('p2', raft.heartbeat(2)), arrive, timesOut, arrive];
 }
 
 const oldLeader = messagesOf(1, [1, 1]);

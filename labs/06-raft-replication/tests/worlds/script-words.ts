@@ -2,13 +2,14 @@
  * Messages, requests and steps for this lab's scripts. The steps wait long enough for the slowest design that the
  * handout allows.
  */
-import { type Instruction, type NodeId, script, typed, type Watch } from '#course';
+import { type Instruction, type NodeId, type Script, script, typed, type Watch } from '#course';
 import * as raft from '#lab/shared/raft';
 import { dataAfter } from '../rules/history.ts';
 import type { ReplicationTypes } from '../rules/log-rule.ts';
 import { Progress } from '../rules/slowness.ts';
 import { INTERVAL, oldEntry } from './clusters.ts';
 
+const { ask, assume, crash, delivered, discard, expect, heal, hold, may, never, output, restart, wait } = script;
 const { cause, whereMessage, whereOutput } = typed<ReplicationTypes>();
 
 // ── A scripted leader ───────────────────────────────────────────────────────────────────────────────────────────────
@@ -41,8 +42,8 @@ export function messagesOf(
 export function scriptedLeader(id: NodeId, term: number, log: readonly number[]) {
   const { append, snapshot } = messagesOf(term, log);
   return {
-    sends: (...piece: Parameters<typeof append>): Instruction[] => raft.says(id, append(...piece)),
-    sendsSnapshot: (last: number): Instruction[] => raft.says(id, snapshot(last)),
+    sends: (...piece: Parameters<typeof append>): Script => raft.says(id, append(...piece)),
+    sendsSnapshot: (last: number): Script => raft.says(id, snapshot(last)),
   };
 }
 
@@ -53,14 +54,10 @@ export const emptying = messagesOf(1, [1, 1, 1, 1, 1], undefined, (seq, term) =>
 });
 
 /** p1 sends one of these per heartbeat interval. If s1 times out, it violates the scenario's own rule. */
-export const keepsFollower = (messages: readonly raft.RaftMessage[]): Instruction[] =>
-  messages.flatMap((message) => [
-    script.ask('p1', { to: 's1', message }),
-    script.never(
-      raft.becomes('s1', 'candidate'),
-      INTERVAL,
-      `s1 times out although its leader sends it ${message.type}.`,
-    ),
+export const keepsFollower = (messages: readonly raft.RaftMessage[]): Script =>
+  messages.map((message) => [
+    ask('p1', { to: 's1', message }),
+    never(raft.becomes('s1', 'candidate'), INTERVAL, `s1 times out although its leader sends it ${message.type}.`),
   ]);
 
 // ── Clients ─────────────────────────────────────────────────────────────────────────────────────────────────────────
@@ -98,10 +95,10 @@ export const EVENTUALLY = 30 * 1200;
 export const MOMENT = INTERVAL / 2 + 2 * raft.DELAY + 1;
 
 export const applies = (node: NodeId, { client, seq }: raft.ClientRequest): Watch =>
-  script.output(node, { type: 'applied', command: { client, seq } });
+  output(node, { type: 'applied', command: { client, seq } });
 
 export const replies = (node: NodeId, { client, seq }: raft.ClientRequest, result?: string): Watch =>
-  script.output(node, { type: 'reply', client, seq, ...(result !== undefined && { result }) });
+  output(node, { type: 'reply', client, seq, ...(result !== undefined && { result }) });
 
 /**
  * Like `steps.expect`, for something that `node` can do only once entries are replicated. It may have done so already,
@@ -133,21 +130,18 @@ export const mustApply = (node: NodeId, request: raft.ClientRequest, within = PA
   );
 
 /** Sends the request and continues after a moment, whatever the outcome. */
-export const tries = (node: NodeId, request: raft.ClientRequest): Instruction[] => [
-  script.ask(node, request),
-  script.wait(MOMENT),
-];
+export const tries = (node: NodeId, request: raft.ClientRequest): Script => [ask(node, request), wait(MOMENT)];
 
 /** Sends the command and continues once the leader has applied it. */
-export const commits = (node: NodeId, request: raft.ClientRequest): Instruction[] => [
-  script.ask(node, request),
-  script.may(applies(node, request), PATIENCE),
+export const commits = (node: NodeId, request: raft.ClientRequest): Script => [
+  ask(node, request),
+  may(applies(node, request), PATIENCE),
 ];
 
 /** Sends the request and continues after the reply, which the rules judge. */
-export const asks = (node: NodeId, request: raft.ClientRequest): Instruction[] => [
-  script.ask(node, request),
-  script.may(replies(node, request), PATIENCE),
+export const asks = (node: NodeId, request: raft.ClientRequest): Script => [
+  ask(node, request),
+  may(replies(node, request), PATIENCE),
 ];
 
 /** A missing reply, or one other than `result`, violates the scenario's own rule. */
@@ -158,8 +152,8 @@ export function mustReply(node: NodeId, request: raft.ClientRequest, result?: st
   return expectOf(node, replies(node, request, result), within, sentence);
 }
 
-export const gets = (node: NodeId, request: raft.ClientRequest, result?: string): Instruction[] => [
-  script.ask(node, request),
+export const gets = (node: NodeId, request: raft.ClientRequest, result?: string): Script => [
+  ask(node, request),
   mustReply(node, request, result),
 ];
 
@@ -170,31 +164,30 @@ export function someoneApplies({ client, seq }: raft.ClientRequest): Instruction
   );
   const sentence = `No server applies command ${seq} from ${client} within ${EVENTUALLY} ms.`;
   const fields = { type: 'applied', command: { client, seq } };
-  return script.expect({ kind: 'output', where, fields }, EVENTUALLY, sentence);
+  return expect({ kind: 'output', where, fields }, EVENTUALLY, sentence);
 }
 
 export function someoneReplies({ type, client, seq }: raft.ClientRequest): Instruction {
   const where = whereOutput((it) => it.type === 'reply' && it.client === client && it.seq === seq);
   const sentence = `No server replies to ${type} ${seq} from ${client} within ${EVENTUALLY} ms.`;
-  return script.expect({ kind: 'output', where, fields: { type: 'reply', client, seq } }, EVENTUALLY, sentence);
+  return expect({ kind: 'output', where, fields: { type: 'reply', client, seq } }, EVENTUALLY, sentence);
 }
 
 // ── Servers and links ───────────────────────────────────────────────────────────────────────────────────────────────
 
-export const leads = (node: NodeId): Instruction => script.may(raft.becomes(node, 'leader'), 1100);
+export const leads = (node: NodeId): Instruction => may(raft.becomes(node, 'leader'), 1100);
 
 /** Waits until the server leads and its first requests have been answered. */
-export const settles = (node: NodeId): Instruction[] => [leads(node), script.wait(MOMENT)];
+export const settles = (node: NodeId): Script => [leads(node), wait(MOMENT)];
 
 /** A server that has just booted knows of no leader, so it grants its vote in every design. */
-export const reboots = (...nodes: NodeId[]): Instruction[] =>
-  nodes.flatMap((node) => [script.crash(node), script.restart(node)]);
+export const reboots = (...nodes: NodeId[]): Script => nodes.map((node) => [crash(node), restart(node)]);
 
 /** Holds back all further messages to and from these servers. */
-export const cutOff = (...nodes: NodeId[]): Instruction[] => [script.hold({ from: nodes }), script.hold({ to: nodes })];
+export const cutOff = (...nodes: NodeId[]): Script => [hold({ from: nodes }), hold({ to: nodes })];
 
 /** Drops all held messages and restores every link. */
-export const reconnect: readonly Instruction[] = [script.discard({}), script.releaseAll];
+export const reconnect: Script = [discard({}), heal('late')];
 
 export const catchesUp = (node: NodeId, index: number, within = REPAIR): Instruction =>
   expectOf(
@@ -205,10 +198,10 @@ export const catchesUp = (node: NodeId, index: number, within = REPAIR): Instruc
   );
 
 /** A leader that never discards an entry can do without snapshots, but that says nothing about them. */
-export const catchesUpBySnapshot = (node: NodeId, index: number): Instruction[] => [
+export const catchesUpBySnapshot = (node: NodeId, index: number): Script => [
   catchesUp(node, index, EVENTUALLY),
-  script.assume(
-    script.delivered({ to: node, type: 'installSnapshot' }),
+  assume(
+    delivered({ to: node, type: 'installSnapshot' }),
     MOMENT,
     `${node} received no snapshot, although its leader should have discarded the entries that it missed.`,
   ),
@@ -220,11 +213,11 @@ export const isOfTerm = (term: number) => whereMessage((message) => message.term
 export const tiedTimeouts = { electionTimeoutMin: 300, electionTimeoutMax: 600 };
 
 /** The first elections of such servers fail, and a later one must succeed. */
-export const breaksTie: readonly Instruction[] = [
-  script.hold({ type: 'voteReply' }),
-  script.wait(2 * tiedTimeouts.electionTimeoutMax),
-  ...reconnect,
-  script.expect(
+export const breaksTie: Script = [
+  hold({ type: 'voteReply' }),
+  wait(2 * tiedTimeouts.electionTimeoutMax),
+  heal(),
+  expect(
     { kind: 'sent', match: { type: 'appendEntries' }, fields: { type: 'appendEntries' } },
     raft.TIMEOUTS_MAX * tiedTimeouts.electionTimeoutMax,
     `No server sends a heartbeat within ${raft.TIMEOUTS_MAX} election timeouts after votes get through again.`,

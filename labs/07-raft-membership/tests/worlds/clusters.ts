@@ -1,5 +1,14 @@
 /** The clusters of lab 06, running on machines that are not all members. */
-import { type Draw, type MessageFilter, maybe, type NodeId, type NodePlan, type PlannedWorld, typed } from '#course';
+import {
+  type Draw,
+  filters,
+  type MessageFilter,
+  maybe,
+  type NodeId,
+  type NodePlan,
+  type PlannedWorld,
+  typed,
+} from '#course';
 import * as raft from '#lab/06-raft-replication';
 import { RECOVERY } from '../rules/deadlines.ts';
 import type { MembershipTypes } from '../rules/requests.ts';
@@ -118,6 +127,6 @@ export const carriesChange = whereMessage(
 
 /** A change that reaches few servers stays uncommitted, and may overlap with an election. */
 const slowChanges = (draw: Draw): readonly MessageFilter[] =>
-  maybe<MessageFilter>(draw, 'slow changes', [
-    { type: 'appendEntries', where: carriesChange, chance: draw.between(0.3, 0.8, 'slow'), then: { kind: 'drop' } },
+  maybe(draw, 'slow changes', [
+    filters.drop({ type: 'appendEntries', where: carriesChange, chance: draw.between(0.3, 0.8, 'slow') }),
   ]);

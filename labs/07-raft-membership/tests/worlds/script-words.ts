@@ -2,11 +2,12 @@
  * Requests, entries and steps for this lab's scripts. The steps wait long enough for the slowest design that the
  * handout allows.
  */
-import { type Instruction, type NodeId, type RequestPlan, script, typed, type Watch } from '#course';
+import { type Instruction, type NodeId, type RequestPlan, type Script, script, typed, type Watch } from '#course';
 import * as raft from '#lab/06-raft-replication';
 import { describeOutcome, describeRequest, fulfils, type MembershipTypes } from '../rules/requests.ts';
 import { configuration, entriesOf } from './clusters.ts';
 
+const { ask, expect, may, never, output, reboot, wait } = script;
 const { whereOutput } = typed<MembershipTypes>();
 
 export { carriesChange } from './clusters.ts';
@@ -40,7 +41,7 @@ export function leaderOf(id: NodeId, term: number, log: readonly (number | raft.
     [],
     (index) => entries[index - 1] as raft.Entry,
   ); // within the log
-  return (...piece: Parameters<typeof append>): Instruction[] => raft.says(id, append(...piece));
+  return (...piece: Parameters<typeof append>): Script => raft.says(id, append(...piece));
 }
 
 /** How long a settled leader may take for a change or transfer, and for a promotion, in ms including the tolerance. */
@@ -53,44 +54,40 @@ const timeFor = ({ type }: raft.OperatorRequest): number =>
   type === 'reconfigure' ? JOINT : type === 'promote' ? PROMOTION : CHANGE;
 
 /** The server wins and commits an entry from its term. A design without a no-op needs a command to do so. */
-export const takesOffice = (node: NodeId, client = 'ann'): Instruction[] => [
+export const takesOffice = (node: NodeId, client = 'ann'): Script => [
   raft.leads(node),
-  ...raft.commits(node, raft.put(client, 1, 'a')),
+  raft.commits(node, raft.put(client, 1, 'a')),
 ];
 
 /** Waits until every learner that is up has been caught up for two heartbeat intervals. */
-export const learnersKeepUp: Instruction = script.wait(2 * raft.INTERVAL + raft.MOMENT);
+export const learnersKeepUp: Instruction = wait(2 * raft.INTERVAL + raft.MOMENT);
 
-export const answers = (node: NodeId, { id }: raft.OperatorRequest): Watch => script.output(node, { id });
+export const answers = (node: NodeId, { id }: raft.OperatorRequest): Watch => output(node, { id });
 
 /** Sends the request and continues after a moment, whatever the outcome. */
-export const requests = (node: NodeId, request: raft.OperatorRequest, ms = raft.MOMENT): Instruction[] => [
-  script.ask(node, request),
-  script.wait(ms),
+export const requests = (node: NodeId, request: raft.OperatorRequest, ms = raft.MOMENT): Script => [
+  ask(node, request),
+  wait(ms),
 ];
 
 /** Sends the request and continues after the answer, which the rules judge. */
-export const orders = (node: NodeId, request: raft.OperatorRequest): Instruction[] => [
-  script.ask(node, request),
-  script.may(answers(node, request), timeFor(request)),
+export const orders = (node: NodeId, request: raft.OperatorRequest): Script => [
+  ask(node, request),
+  may(answers(node, request), timeFor(request)),
 ];
 
 const mustChange = (node: NodeId, request: raft.Change, within = timeFor(request)): Instruction =>
-  script.expect(
-    script.output(node, { type: 'changed', id: request.id }),
+  expect(
+    output(node, { type: 'changed', id: request.id }),
     within,
     `The request ${describeRequest(request)} should succeed, ` +
       `but ${node} does not answer \`changed\` within ${within} ms, including the tolerance.`,
   );
 
 /** A missing `changed` violates the scenario's own rule. An immediate refusal ends the run at once. */
-export const makes = (node: NodeId, request: raft.Change): Instruction[] => [
-  script.ask(node, request),
-  script.never(
-    script.output(node, { type: 'refused', id: request.id }),
-    0.1,
-    `${node} refuses ${describeRequest(request)}.`,
-  ),
+export const makes = (node: NodeId, request: raft.Change): Script => [
+  ask(node, request),
+  never(output(node, { type: 'refused', id: request.id }), 0.1, `${node} refuses ${describeRequest(request)}.`),
   mustChange(node, request),
 ];
 
@@ -100,15 +97,15 @@ export const mustRefuse = (
   reason: raft.Reason,
   within = CHANGE,
 ): Instruction =>
-  script.expect(
-    script.output(node, { type: 'refused', id: request.id, reason }),
+  expect(
+    output(node, { type: 'refused', id: request.id, reason }),
     within,
     `The request ${describeRequest(request)} should be refused with \`${reason}\`, ` +
       `but ${node} does not give that answer within ${within} ms, including the tolerance.`,
   );
 
 /** A missing reply violates the scenario's own rule. */
-export const serves = (node: NodeId, client: string): Instruction[] => raft.gets(node, raft.put(client, 1, 'x'));
+export const serves = (node: NodeId, client: string): Script => raft.gets(node, raft.put(client, 1, 'x'));
 
 /** Some server must apply a configuration that matches the change, whichever server is leader by then. */
 export function mustBeMade(request: raft.Change, within: number): Instruction {
@@ -118,11 +115,11 @@ export function mustBeMade(request: raft.Change, within: number): Instruction {
   // It names no request, because each retry has its own id, and a leader may inherit the change without being asked.
   const sentence = `No server applies ${describeOutcome(request)} within ${within} ms.`;
   const fields = { type: 'applied', command: { type: 'configuration' } };
-  return script.expect({ kind: 'output', where, fields }, within, sentence);
+  return expect({ kind: 'output', where, fields }, within, sentence);
 }
 
 export const mustLead = (node: NodeId, within = CHANGE): Instruction =>
-  script.expect(
+  expect(
     raft.becomes(node, 'leader'),
     within,
     `${node} does not become leader within ${within} ms${within === CHANGE ? ', including the tolerance' : ''}.`,
@@ -151,9 +148,9 @@ export const retrying = (request: raft.MembershipRequest, servers: string, from 
   );
 
 /** Among the voters s1, s2 and p1: p1 claims this term, and s1 wins the next one, without a restart. */
-export const leadsAgain = (term: number): Instruction[] => [
-  ...raft.says('p1', raft.heartbeat(term)),
-  script.wait(raft.MOMENT),
-  ...raft.reboots('s2'),
+export const leadsAgain = (term: number): Script => [
+  raft.says('p1', raft.heartbeat(term)),
+  wait(raft.MOMENT),
+  reboot('s2'),
   raft.leads('s1'),
 ];

@@ -1,5 +1,5 @@
 /** What the played servers do in elections, although some designs never would. */
-import { type Instruction, type Liberty, typed } from '#course';
+import { type Liberty, type Script, typed } from '#course';
 import type { RaftTypes } from '../protocol.ts';
 import { asksForVotes, says, stands, voteReply } from '../worlds/script-words.ts';
 
@@ -17,8 +17,8 @@ export const refusesVotes = (setting: LibertySetting): Liberty =>
     instead: ({ message }) => (message.type === 'voteReply' && !message.granted ? [] : undefined),
   });
 
-export const bothRefuse: { readonly id: string; readonly title: string; readonly script: readonly Instruction[] } = {
+export const bothRefuse: { readonly id: string; readonly title: string; readonly script: Script } = {
   id: 'both-refuse',
   title: 'two servers tell a candidate that they will not vote for it',
-  script: [stands(1), asksForVotes(1), ...says('p1', voteReply(1, false)), ...says('p2', voteReply(1, false))],
+  script: [stands(1), asksForVotes(1), says('p1', voteReply(1, false)), says('p2', voteReply(1, false))],
 };

@@ -3,6 +3,7 @@ import {
   type Draw,
   drawFaults,
   type FaultProfile,
+  filters,
   listOf,
   type MessageFilter,
   maybe,
@@ -115,9 +116,9 @@ export function rough(draw: Draw, { timeouts, logs = false, heals, sizes, ours, 
     clock: { offset: draw.integer(0, 5000, 'offset', place), rate: 1 + DRIFT * draw.integer(-1, 1, 'rate', place) },
   }));
   const span = timeouts * max;
-  const { faults, filters } = drawFaults(draw, faultProfile(size, max), { nodes: ids, before: span });
-  const network = { delay: [min / 100, min / 20], filters: [...weakLeaders(draw), ...filters] } as const;
-  const plan = { nodes, network, faults, until: span };
+  const drawn = drawFaults(draw, faultProfile(size, max), { nodes: ids, before: span });
+  const network = { delay: [min / 100, min / 20], filters: [...weakLeaders(draw), ...drawn.filters] } as const;
+  const plan = { nodes, network, faults: drawn.faults, until: span };
   if (!heals) return { plan };
   const up = draw.chance('all return') < 0.5 ? ids : some(draw, ids, majorityOf(ids), 'up');
   const endsWhen = typed<RaftTypes>().endsWhen({ holds: isSettled, for: 10 * heartbeatInterval });
@@ -160,9 +161,7 @@ const faultProfile = (servers: number, timeout: number): FaultProfile => ({
 
 /** Lost heartbeats keep the elections coming. */
 const weakLeaders = (draw: Draw): readonly MessageFilter[] =>
-  maybe<MessageFilter>(draw, 'weak leaders', [
-    { type: 'appendEntries', chance: draw.between(0.5, 0.95, 'weak'), then: { kind: 'drop' } },
-  ]);
+  maybe(draw, 'weak leaders', [filters.drop({ type: 'appendEntries', chance: draw.between(0.5, 0.95, 'weak') })]);
 
 function some(draw: Draw, ids: readonly NodeId[], count: number, key: string): NodeId[] {
   const first = draw.integer(0, ids.length - 1, 'first', key);

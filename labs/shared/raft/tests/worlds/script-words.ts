@@ -1,9 +1,11 @@
-/** Messages and steps for scripts in which the peers of s1 are scripted. */
-import { type Instruction, type NodeId, script, typed, type Watch } from '#course';
+/** Messages and instructions for scripts in which the peers of s1 are scripted. */
+import { type Instruction, type NodeId, type Script, script, typed, type Watch } from '#course';
 import type { RaftMessage, Role } from '../../messages.ts';
 import { endOf, type RaftTypes } from '../protocol.ts';
 import { SILENCE } from '../rules/timeouts.ts';
 import { DELAY } from './clusters.ts';
+
+const { ask, assume, expect, may, sendsMatching, wait } = script;
 
 /** `log`: the terms of the sender's entries. */
 export const requestVote = (term: number, log: readonly number[] = []): RaftMessage => ({
@@ -47,10 +49,10 @@ export const ARRIVED = DELAY + 1;
  * A scripted server sends s1 a message, and the script continues after `ms`. By default, that is once s1 has handled
  * it. Before a reply, the server waits for what s1 has just sent, because nobody can answer a request in flight.
  */
-export function says(from: NodeId, message: RaftMessage, ms = ARRIVED): Instruction[] {
-  const sends = script.ask(from, { to: 's1', message });
-  if (!message.type.endsWith('Reply')) return [sends, script.wait(ms)];
-  return [script.wait(ARRIVED), sends, script.wait(Math.max(ARRIVED, ms - ARRIVED))];
+export function says(from: NodeId, message: RaftMessage, ms = ARRIVED): Script {
+  const sending = ask(from, { to: 's1', message });
+  if (!message.type.endsWith('Reply')) return [sending, wait(ms)];
+  return [wait(ARRIVED), sending, wait(Math.max(ARRIVED, ms - ARRIVED))];
 }
 
 /** The server changes to this role, in this term or in any. */
@@ -59,7 +61,7 @@ export const becomes = (node: NodeId, role: Role, term?: number): Watch =>
 
 /** Waits for s1 to time out. The limit is generous, because a separate rule catches timeouts that are too long. */
 export const stands = (term: number, role: Role = 'candidate'): Instruction =>
-  script.assume(becomes('s1', role, term), 450, `s1 heard from no leader, but did not become ${role} in term ${term}.`);
+  assume(becomes('s1', role, term), 450, `s1 heard from no leader, but did not become ${role} in term ${term}.`);
 
 /**
  * Comes before the first reply of an election, because s1 may send its requests up to a heartbeat interval after its
@@ -71,15 +73,12 @@ export function asksForVotes(
   interval = 100,
 ): Instruction {
   const where = (message: unknown) => Object(message).term === term;
-  return script.may(script.sendsMatching({ from: 's1', type, where }), 1.5 * interval);
+  return may(sendsMatching({ from: 's1', type, where }), 1.5 * interval);
 }
 
 /** s1, whose timeout is 200 ms, must start an election. `why` starts the sentence that says it did not. */
 export const standsAgain = (why: string): Instruction =>
-  script.expect(becomes('s1', 'candidate'), SILENCE * 200, `${why}, but s1 did not start an election.`);
+  expect(becomes('s1', 'candidate'), SILENCE * 200, `${why}, but s1 did not start an election.`);
 
 /** s1 times out, and p1 votes for it: a majority of two or three servers. */
-export const wins = (term: number): Instruction[] => [stands(term), asksForVotes(term), ...says('p1', voteReply(term))];
-
-export const times = (count: number, each: (nth: number) => readonly Instruction[]): Instruction[] =>
-  Array.from({ length: count }, (_, i) => each(i + 1)).flat();
+export const wins = (term: number): Script => [stands(term), asksForVotes(term), says('p1', voteReply(term))];
