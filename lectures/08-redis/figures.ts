@@ -6,7 +6,7 @@ import type { Command, Entry, Message, Reply, ServerStatus } from '../../labs/08
 import { acknowledgedKept, confirmedKept } from './rules.ts';
 
 const { calm, get, sentinels, servers, set } = redis;
-const { ask, crash, discard, hold, pause, restart, resume, wait } = script;
+const { ask, crash, discard, heal, hold, pause, restart, resume, wait } = script;
 
 type State = NonNullable<Figure['state']>;
 
@@ -133,7 +133,7 @@ export const replicaReads = figure({
     wait(2),
     ask('b', get(3, 'x')),
     wait(2),
-    script.releaseAll,
+    heal('late'),
   ],
   from: 'a is asked set',
   marks: ['a is asked set … outputs ok', 'c is asked get … value=v1', 'b is asked get … value=null'],

@@ -1,13 +1,13 @@
 /** How `lockstep cluster` runs this lab as real processes. `real/` has the Redis commands of each kind of node. */
 import { allow, type Deployment, type NodeId, type OptionRanges } from '#course';
 import type { ClusterStatus, SentinelStatus, ServerStatus } from '../messages.ts';
+import { partA, partB, partC } from './protocol.ts';
 import { serveClusterNode } from './real/cluster-node.ts';
 import { MASTER_NAME, serveSentinel } from './real/sentinel.ts';
 import { serveServer } from './real/server.ts';
 import { type Summary, summarise, withSummaries } from './real/summary.ts';
-import { cluster, sentinels, servers, shardsOf } from './rules/nodes.ts';
-import { partA, partB, partC } from './rules/protocol.ts';
 import { promises } from './worlds/domain.ts';
+import { cluster, sentinels, servers, shardsOf } from './worlds/nodes.ts';
 
 const SENTINELS = 3;
 

@@ -1,11 +1,11 @@
-/** Lab 08's rules and worlds, imported as `#lab/08-redis`. Start reading at `statements.ts` and `monitor.ts`. */
-export { interoperable } from './rules/liberties.ts';
+/** Lab 08's rules and worlds, imported as `#lab/08-redis`. Start at `rules/statements.ts` and `rules/monitor.ts`. */
+export { interoperable } from './liberties.ts';
+export * from './protocol.ts';
 export { idsOf, judging, rules } from './rules/monitor.ts';
-export { disturbedMove } from './rules/moving-world.ts';
-export * from './rules/nodes.ts';
-export * from './rules/protocol.ts';
-export * from './rules/recovery.ts';
-export type { RedisTypes } from './rules/roles.ts';
-export { about } from './rules/statements.ts';
-export { stormOf } from './rules/storms.ts';
-export * from './rules/worlds.ts';
+export { statement } from './rules/statements.ts';
+export * from './worlds/generators.ts';
+export { disturbedMove } from './worlds/migration.ts';
+export * from './worlds/nodes.ts';
+export * from './worlds/recovery.ts';
+export * from './worlds/script-words.ts';
+export { stormOf } from './worlds/storms.ts';

@@ -1,16 +1,16 @@
 /** Lab 08's public tests: for each part, short scenarios and a storm. */
 import { propertyTest, script, showValue, type Test, times } from '#course';
-import { cap } from './cap.ts';
-import { saying } from './causes/common.ts';
 import { unconfirmed } from './causes/replication.ts';
-import { duties } from './duties.ts';
-import { failoverTimes } from './failover-times.ts';
+import { saying } from './causes/run.ts';
 import * as redis from './index.ts';
-import { losses } from './losses.ts';
-import { opinions } from './opinions.ts';
+import { cap } from './scenarios/cap.ts';
+import { duties } from './scenarios/duties.ts';
+import { failoverTimes } from './scenarios/failover-times.ts';
+import { losses } from './scenarios/losses.ts';
+import { opinions } from './scenarios/opinions.ts';
 
-const { ask, expect, output, wait } = script;
-const { calm, get, set, judging, rules, PERIOD } = redis;
+const { ask, crash, expect, heal, hold, may, output, reboot, restart, sendsMatching, status, wait } = script;
+const { get, judging, rules, set, LONG_ENOUGH, PERIOD, calm } = redis;
 
 const replies = (
   node: string,
@@ -53,7 +53,7 @@ const deathsDuringMove = [
   { side: 'target', dying: 'b1', source: 'a1', target: 'b2' },
 ];
 
-const writesStreamed = redis.about('replication', 'result', {
+const writesStreamed = redis.statement('replication', 'result', {
   id: 'writes-streamed',
   rule: 'On a healthy network, a write reaches the replicas and is confirmed within one round trip.',
   cause: [saying('did not answer wait', unconfirmed)],
@@ -62,9 +62,9 @@ const writesStreamed = redis.about('replication', 'result', {
 /** Once both replicas have had time to connect, WAIT confirms a write without waiting for a periodic message. */
 const streams = (master: string, firstId: number) => [
   wait(2.3 * PERIOD),
-  ...[firstId, firstId + 2].flatMap((id) => [
-    ...replies(master, set(id, 'x'), ok),
-    ...replies(master, redis.wait(id + 1, 2, PERIOD), { type: 'waited', replicas: 2 }, PERIOD / 4),
+  [firstId, firstId + 2].flatMap((id) => [
+    replies(master, set(id, 'x'), ok),
+    replies(master, redis.wait(id + 1, 2, PERIOD), { type: 'waited', replicas: 2 }, PERIOD / 4),
   ]),
 ];
 
@@ -84,20 +84,19 @@ export const publicTests: readonly Test[] = [
     properties: judging('A'),
     world: calm([...redis.servers(['a', 'b', 'c'], { backlog: 1 }), redis.scripted('op')], 32),
     script: [
-      ...streams('a', 10),
+      streams('a', 10),
       ask('op', redis.replicaOf('b', null)),
       ask('op', redis.replicaOf('a', 'b')),
       ask('op', redis.replicaOf('c', 'b')),
       wait(2 * PERIOD),
-      ...streams('b', 20),
-      script.crash('c'),
+      streams('b', 20),
+      crash('c'),
       wait(12 * PERIOD),
-      script.restart('c'),
-      ...streams('b', 30),
-      script.crash('b'),
-      script.restart('b'),
+      restart('c'),
+      streams('b', 30),
+      reboot('b'),
       wait(2 * PERIOD),
-      ...streams('b', 40),
+      streams('b', 40),
     ],
   }),
   redis.partA.scenario({
@@ -109,12 +108,13 @@ export const publicTests: readonly Test[] = [
       requests: times(150, (i) => ({ at: 310 + i, node: 'a', request: set(i, `key ${i}`) })),
       faults: [{ kind: 'partition', at: 300, for: 200, sides: [['a'], ['b', 'c']] }],
     }),
-    script: [wait(400), script.crash('c'), script.restart('c')],
+    script: [wait(400), reboot('c')],
   }),
   ...duties.A,
-  redis.stormOf('A', 'replication', 10),
+  redis.stormOf({ part: 'A', id: 'replication', seeds: 10 }),
 
-  redis.recovery('B', {
+  redis.recovery({
+    part: 'B',
     id: 'first-failover',
     title: 'a master that has a single sentinel crashes, and returns 14 periods later',
     ownRule: 'failover-in-time',
@@ -124,11 +124,11 @@ export const publicTests: readonly Test[] = [
       wait(2.5 * PERIOD),
       ask('a', set(1, 'x')),
       wait(10),
-      script.crash('a'),
+      crash('a'),
       wait(14 * PERIOD),
-      script.restart('a'),
+      restart('a'),
       expect(
-        script.status('a', (it) => Object(it).master !== null),
+        status('a', (it) => Object(it).master !== null),
         13 * PERIOD,
         'a was down for 14 periods, and is still a master 13 periods after its return.',
       ),
@@ -136,13 +136,13 @@ export const publicTests: readonly Test[] = [
   }),
   ...duties.B,
   ...opinions,
-  redis.stormOf('B', 'sentinels', 6),
+  redis.stormOf({ part: 'B', id: 'sentinels', seeds: 6 }),
 
   propertyTest({
     id: 'hash-slots',
     title: 'keySlot is compared with Redis',
     part: 'C',
-    ownRule: redis.about('gossip', 'result', {
+    ownRule: redis.statement('gossip', 'result', {
       id: 'key-slot',
       rule: "A key's hash slot is the CRC-16 of its hash tag, or else of the whole key, modulo 16384.",
       cause: [
@@ -159,7 +159,8 @@ export const publicTests: readonly Test[] = [
       return answer === slot ? undefined : `Redis puts this key in slot ${slot}.`;
     },
   }),
-  redis.recovery('C', {
+  redis.recovery({
+    part: 'C',
     id: 'first-election',
     title: 'a master crashes, and a client later reads from its replica',
     ownRule: 'election-in-time',
@@ -170,17 +171,18 @@ export const publicTests: readonly Test[] = [
       ask('b1', get(1, x)),
       ask('a1', set(2, x)),
       wait(PERIOD),
-      script.crash('a1'),
+      crash('a1'),
       wait(16 * PERIOD),
-      ...replies('a2', get(3, x), { type: 'value', value: 'v2' }),
-      script.restart('a1'),
+      replies('a2', get(3, x), { type: 'value', value: 'v2' }),
+      restart('a1'),
     ],
   }),
   ...duties.C,
-  redis.stormOf('C', 'clusters', 5),
+  redis.stormOf({ part: 'C', id: 'clusters', seeds: 5 }),
 
   ...deathsDuringMove.map(({ side, dying, source, target }) =>
-    redis.recovery('D', {
+    redis.recovery({
+      part: 'D',
       id: `${side}-fails-over`,
       title: `the ${side} of a move dies after a client has sent writes to both sides`,
       ownRule: 'ask-followed',
@@ -189,26 +191,26 @@ export const publicTests: readonly Test[] = [
       script: [
         wait(7 * PERIOD),
         ask('a1', set(1, x)),
-        script.hold({ type: 'restore' }),
-        ...redis.startMove(0, 'a1', 'b1'),
-        ...replies('a1', set(4, y), { type: 'ask', node: 'b1' }),
+        hold({ type: 'restore' }),
+        redis.startMove(0, 'a1', 'b1'),
+        replies('a1', set(4, y), { type: 'ask', node: 'b1' }),
         ask('b1', { ...set(5, y), asking: true }),
         wait(PERIOD),
-        script.crash(dying),
-        redis.upTo(redis.claimBy(['a2', 'b2'])),
+        crash(dying),
+        may(redis.claimBy(['a2', 'b2']), LONG_ENOUGH),
         redis.startServing,
-        ...replies(source, get(6, y), { type: 'ask' }),
-        ...replies(target, asking(7), { type: 'value', value: 'v5' }),
-        script.releaseAll,
-        script.hold({ type: 'handOver' }),
-        redis.upTo(script.sendsMatching({ type: 'handOver' })),
-        ...replies(source, get(8, x), { type: 'ask' }),
-        script.releaseAll,
+        replies(source, get(6, y), { type: 'ask' }),
+        replies(target, asking(7), { type: 'value', value: 'v5' }),
+        heal('late'),
+        hold({ type: 'handOver' }),
+        may(sendsMatching({ type: 'handOver' }), LONG_ENOUGH),
+        replies(source, get(8, x), { type: 'ask' }),
+        heal('late'),
       ],
     }),
   ),
   ...duties.D,
-  redis.stormOf('D', 'moves', 5),
+  redis.stormOf({ part: 'D', id: 'moves', seeds: 5 }),
 
   ...losses,
   cap,

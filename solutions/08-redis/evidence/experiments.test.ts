@@ -20,8 +20,14 @@ import { renderHtml } from '../../../grader/web/report/html.ts';
 import type { Output } from '../../../labs/06-raft-replication/messages.ts';
 
 import { protocol } from '../../../labs/06-raft-replication/tests/protocol.ts';
-import { type Answers, columnOf, machines, operations, scheduleOf } from '../../../labs/08-redis/tests/cap.ts';
-import { losses } from '../../../labs/08-redis/tests/losses.ts';
+import {
+  type Answers,
+  columnOf,
+  machines,
+  operations,
+  scheduleOf,
+} from '../../../labs/08-redis/tests/scenarios/cap.ts';
+import { losses } from '../../../labs/08-redis/tests/scenarios/losses.ts';
 
 const lab = '08-redis';
 const cache = new Map();
@@ -70,7 +76,7 @@ test("Raft's column is what lab 06's solution does in the same partitions (-u re
   expect(judged.ending.kind).toBe('held');
   for (const rows of column) expect(rows).toMatchObject({ 'acknowledged writes lost': '0', 'stale reads': '0' });
   await expect(`${JSON.stringify(column, null, 2)}\n`).toMatchFileSnapshot(
-    '../../../labs/08-redis/tests/cap-raft.json',
+    '../../../labs/08-redis/tests/scenarios/cap-raft.json',
   );
 });
 

@@ -1,7 +1,7 @@
 /** The findings of parts C and D. */
 import { mentions, type NodeId, showName } from '#course';
 import { isAt, list, showPosition, valueIn } from '../rules/common.ts';
-import { majorityOf, slotOf } from '../rules/nodes.ts';
+import { majorityOf, slotOf } from '../worlds/nodes.ts';
 import {
   at,
   bootUpTo,
@@ -24,7 +24,7 @@ import {
   sent,
   since,
   viewOf,
-} from './common.ts';
+} from './run.ts';
 
 const mastersIn = ({ nodes }: Run) => nodes.filter(({ isUp, status }) => isUp && status?.master === null);
 const shardOf = (run: Run, node: NodeId | undefined) =>

@@ -21,7 +21,7 @@ import {
   sent,
   since,
   viewOf,
-} from './common.ts';
+} from './run.ts';
 
 const reportsIn = (handlers: readonly Ran[]) => received(handlers, 'psync', 'ack');
 const copiesIn = (handlers: readonly Ran[]) => received(handlers, 'stream', 'partialResync', 'fullResync');

@@ -1,6 +1,6 @@
 /** Part B's findings. */
 import { list, onlyFrom, showRole } from '../rules/common.ts';
-import { majorityOf } from '../rules/nodes.ts';
+import { majorityOf } from '../worlds/nodes.ts';
 import {
   at,
   bootUpTo,
@@ -19,7 +19,7 @@ import {
   sent,
   since,
   viewOf,
-} from './common.ts';
+} from './run.ts';
 
 const sentinelsIn = ({ nodes }: Run) => nodes.filter(({ role, isUp }) => role === 'sentinel' && isUp);
 const promotionsIn = (handlers: readonly Ran[]) =>

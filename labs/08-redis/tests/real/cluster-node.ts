@@ -5,7 +5,7 @@
  */
 import type { NodeId, RedisCommands, RedisNode, RedisReply, RedisService } from '#course';
 import type { ClusterOptions, ClusterStatus, Reply } from '../../messages.ts';
-import { keyIn } from '../rules/nodes.ts';
+import { keyIn } from '../worlds/nodes.ts';
 import { runIdOf } from './sentinel.ts';
 import { dataCommands, error, HOST, OK, type Routing, replicationOf } from './server.ts';
 import type { Summary } from './summary.ts';

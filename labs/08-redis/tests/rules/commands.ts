@@ -10,8 +10,8 @@ import {
   showValue,
 } from '#course';
 import type { CommandOf, Position, Reply } from '../../messages.ts';
+import type { ServerTypes } from '../protocol.ts';
 import { list, showRole, valueIn } from './common.ts';
-import type { ServerTypes } from './protocol.ts';
 import type { RuleId } from './statements.ts';
 
 /** One unbroken stretch as a master. */

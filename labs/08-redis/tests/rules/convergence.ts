@@ -1,8 +1,8 @@
 /** What must be true in the end. Each function takes the nodes that are up, and says what is still missing. */
 import { type NodeId, showName } from '#course';
 import type { ClusterStatus, SentinelStatus, ServerStatus } from '../../messages.ts';
+import { slotOf } from '../worlds/nodes.ts';
 import { isAt, nameOf, showPosition, showRole } from './common.ts';
-import { slotOf } from './nodes.ts';
 
 type Status = ServerStatus | SentinelStatus | ClusterStatus;
 export type Statuses = ReadonlyMap<NodeId, Status | null>;

@@ -1,10 +1,10 @@
 /** Part C: whom a node hears from, and what follows for its flags and for its clients. */
 import { type Handler, type Moment, showMs as ms, type NodeId, NodeMonitor, ROUNDING } from '#course';
 import type { ClusterOptions, CommandOf, MessageOf, Owner, Reply } from '../../messages.ts';
+import type { ClusterTypes } from '../protocol.ts';
+import { majorityOf, slotOf } from '../worlds/nodes.ts';
 import { showReply } from './commands.ts';
 import { nameOf, only, onlyFrom } from './common.ts';
-import { majorityOf, slotOf } from './nodes.ts';
-import type { ClusterTypes } from './protocol.ts';
 import type { RuleId } from './statements.ts';
 
 /** The master of each shard: the member that owns a slot with the highest epoch. */

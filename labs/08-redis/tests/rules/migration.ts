@@ -1,11 +1,11 @@
 /** Part D: what clients see of a slot that moves, and what the replicas have at each step. */
 import { type Handler, type Moment, type NodeId, NodeMonitor, showName, showValue } from '#course';
 import type { ClusterStatus, CommandOf, Mark, Message, Reply } from '../../messages.ts';
+import type { ClusterTypes } from '../protocol.ts';
+import { slotOf } from '../worlds/nodes.ts';
 import { showReply } from './commands.ts';
 import { valueIn } from './common.ts';
 import { mastersOf } from './failure-detection.ts';
-import { slotOf } from './nodes.ts';
-import type { ClusterTypes } from './protocol.ts';
 import type { RuleId } from './statements.ts';
 
 /** Something that a shard's master has added to its history. */

@@ -1,12 +1,12 @@
 /** Gives each node its monitors, and turns the rules' statements into properties. */
 import { type AnyProperty, type Monitor, monitored, type NodeId, optionsAt, PerNode, unscored } from '#course';
 import type { ClusterOptions, SentinelOptions, ServerOptions } from '../../messages.ts';
+import type { RedisTypes } from '../protocol.ts';
+import { slotOf } from '../worlds/nodes.ts';
 import { CommandMonitor } from './commands.ts';
 import { FailureMonitor } from './failure-detection.ts';
 import { MoveMonitor, Moves } from './migration.ts';
-import { slotOf } from './nodes.ts';
 import { Histories, ReplicationMonitor } from './replication.ts';
-import type { RedisTypes } from './roles.ts';
 import { SentinelMonitor } from './sentinel.ts';
 import { Epochs } from './sentinel-knowledge.ts';
 import { SlotMonitor, Tables } from './slots.ts';

@@ -1,8 +1,8 @@
 /** Part A: how a server's role, position and data may change. */
 import { type Handler, type Moment, type NodeId, NodeMonitor, replyIn, showValue } from '#course';
 import type { MessageOf, Position, ServerStatus } from '../../messages.ts';
+import type { ServerTypes } from '../protocol.ts';
 import { isAt, showPosition, showRole } from './common.ts';
-import type { ServerTypes } from './protocol.ts';
 import type { RuleId } from './statements.ts';
 
 type Data = ServerStatus['data'];

@@ -1,8 +1,8 @@
 /** Part B: what a sentinel knows, worked out from the messages that it has received. */
 import { type Handler, type Moment, type NodeId, NodeMonitor, ROUNDING, Votes } from '#course';
 import type { MessageOf } from '../../messages.ts';
-import { majorityOf } from './nodes.ts';
-import type { SentinelTypes } from './protocol.ts';
+import type { SentinelTypes } from '../protocol.ts';
+import { majorityOf } from '../worlds/nodes.ts';
 import type { RuleId } from './statements.ts';
 
 export type Configuration = Pick<MessageOf<'hello'>, 'master' | 'configEpoch'>;

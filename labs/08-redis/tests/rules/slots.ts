@@ -1,10 +1,10 @@
 /** Part C: the slot table, and the elections that change it. */
 import { type Handler, type Moment, showMs as ms, type NodeId, NodeMonitor, ROUNDING, replyIn, Votes } from '#course';
 import type { Claim, MessageOf, Owner } from '../../messages.ts';
+import type { ClusterTypes } from '../protocol.ts';
+import { majorityOf } from '../worlds/nodes.ts';
 import { list, nameOf, showRole } from './common.ts';
 import { mastersOf } from './failure-detection.ts';
-import { majorityOf } from './nodes.ts';
-import type { ClusterTypes } from './protocol.ts';
 import type { RuleId } from './statements.ts';
 
 export class Tables {

@@ -1,8 +1,8 @@
 /** The rules in words. The monitors decide whether they hold, and `spec.md` gives their margins. */
 import { type MonitoredRule, type NodeId, Overdue, type Ref, type RuleClass } from '#course';
 import * as cluster from '../causes/cluster.ts';
-import { at, isBoot, isCutShort, isPromotion, miscounted, noTimer, saying, secondVote } from '../causes/common.ts';
 import * as replication from '../causes/replication.ts';
+import { at, isBoot, isCutShort, isPromotion, miscounted, noTimer, saying, secondVote } from '../causes/run.ts';
 import * as sentinel from '../causes/sentinel.ts';
 import * as end from './convergence.ts';
 
@@ -39,7 +39,8 @@ const awaiting =
     );
   };
 
-export function about<const Text extends object>(
+/** Adds to a rule's text its class, and the source and the lecture of its topic. */
+export function statement<const Text extends object>(
   topic: keyof typeof topics,
   kind: RuleClass | 'guarantee',
   text: Text & Check,
@@ -50,7 +51,7 @@ export function about<const Text extends object>(
 
 export const statements = {
   A: {
-    'replies-correct': about('replication', 'guarantee', {
+    'replies-correct': statement('replication', 'guarantee', {
       rule: "A reply matches the server's data, and only a master accepts a write.",
       cause: [
         saying('is null, but it holds ""', 'An empty value is mistaken for a missing one.'),
@@ -58,7 +59,7 @@ export const statements = {
       ],
       goal: 'a master acknowledges a write',
     }),
-    'commands-answered': about('replication', 'liveness', {
+    'commands-answered': statement('replication', 'liveness', {
       rule: 'A server answers every get, set and ping at once, and refuses a write only when it has to.',
       cause: [
         saying(['refused a write', 'did not accept a write'], replication.refusedDespiteReport),
@@ -66,7 +67,7 @@ export const statements = {
       ],
       goal: 'a server answers a command',
     }),
-    'replica-prefix': about('replication', 'guarantee', {
+    'replica-prefix': statement('replication', 'guarantee', {
       rule: "A replica's data are a prefix of a master's history: the same ID and offset mean the same data.",
       cause: [
         saying('sent a partialResync', replication.continuedWrongly),
@@ -76,7 +77,7 @@ export const statements = {
       ],
       goal: 'a replica copies a write',
     }),
-    'writes-kept': about('losses', 'guarantee', {
+    'writes-kept': statement('losses', 'guarantee', {
       rule: 'A server loses a write only by crashing, or by copying a master that does not have it.',
       cause: [
         saying('went from', replication.misapplied),
@@ -89,34 +90,34 @@ export const statements = {
       ],
       goal: 'a replica with data moves to another history',
     }),
-    'role-kept': about('replication', 'guarantee', {
+    'role-kept': statement('replication', 'guarantee', {
       rule: 'A server has the role that the last replicaOf gave it, even after a crash.',
       cause: [saying('was told to be', replication.roleForgotten)],
       goal: 'a server restarts after a replicaOf',
     }),
-    'replicas-report': about('replication', 'cost', {
+    'replicas-report': statement('replication', 'cost', {
       rule: 'A replica reports its position to its master in every period.',
       cause: [saying('no psync or ack', noTimer)],
       goal: 'a replica reports',
     }),
-    'replicas-converge': about('replication', 'liveness', {
+    'replicas-converge': statement('replication', 'liveness', {
       rule: "In the end, every replica of a running master has that master's data.",
       cause: [saying('but its master', replication.stuckReplica)],
       missing: awaiting(({ statuses }) => end.replicaBehind(statuses)),
     }),
-    'partial-resync': about('replication', 'result', {
+    'partial-resync': statement('replication', 'result', {
       rule: 'A master sends a snapshot only if the histories have diverged or its backlog is too short.',
       cause: [saying('with a snapshot', replication.needlessSnapshot)],
       goal: 'a master sends a partial resynchronisation',
     }),
-    'wait-honest': about('wait', 'guarantee', {
+    'wait-honest': statement('wait', 'guarantee', {
       rule:
         "WAIT counts only replicas that have the client's last write. No replica reports a position that it has not" +
         ' reached.',
       cause: [saying("the client's last write", replication.overcounted)],
       goal: 'WAIT confirms a write',
     }),
-    'wait-answered': about('wait', 'liveness', {
+    'wait-answered': statement('wait', 'liveness', {
       rule:
         'WAIT returns as soon as it has enough replicas, at its timeout, or when the master is demoted. A replica ' +
         "counts if its latest report is recent, and has the master's ID and the client's last write.",
@@ -138,14 +139,14 @@ export const statements = {
       ],
       goal: 'WAIT returns',
     }),
-    'min-replicas': about('losses', 'guarantee', {
+    'min-replicas': statement('losses', 'guarantee', {
       rule: 'A master that hears from too few replicas stops accepting writes.',
       cause: [saying('accepted a write', replication.staleReport)],
       goal: 'a master refuses a write',
     }),
   },
   B: {
-    'quorum-detects': about('sentinel', 'guarantee', {
+    'quorum-detects': statement('sentinel', 'guarantee', {
       rule:
         'A failover starts only when a quorum of sentinels has found the master down, each after downAfter without ' +
         'a valid reply.',
@@ -155,12 +156,12 @@ export const statements = {
       ],
       goal: 'a sentinel asks for votes',
     }),
-    'one-vote': about('sentinel', 'safety', {
+    'one-vote': statement('sentinel', 'safety', {
       rule: 'A sentinel votes for at most one sentinel in each epoch, even across crashes.',
       cause: [saying('voted for both', secondVote)],
       goal: 'a sentinel votes for another',
     }),
-    'majority-authorises': about('sentinel', 'guarantee', {
+    'majority-authorises': statement('sentinel', 'guarantee', {
       rule:
         'A sentinel replaces the master only with votes from both a majority and a quorum, and only in the epoch of ' +
         'those votes. It stops if a hello gives it another master, or a configuration from a later epoch than that ' +
@@ -175,12 +176,12 @@ export const statements = {
       ],
       goal: 'a sentinel promotes a replica',
     }),
-    'one-master-per-epoch': about('epochs', 'guarantee', {
+    'one-master-per-epoch': statement('epochs', 'guarantee', {
       rule: 'Each epoch has at most one configuration.',
       cause: [saying('which already had', sentinel.secondChoice)],
       goal: 'a sentinel promotes a replica',
     }),
-    'best-replica': about('sentinel', 'guarantee', {
+    'best-replica': statement('sentinel', 'guarantee', {
       rule: 'A sentinel promotes the best replica that it knows of: by priority, and then by offset.',
       cause: [
         saying('received no pong', 'The choice must leave out every server without a recent pong.'),
@@ -193,12 +194,12 @@ export const statements = {
       ],
       goal: 'a sentinel promotes a replica',
     }),
-    'configuration-kept': about('epochs', 'guarantee', {
+    'configuration-kept': statement('epochs', 'guarantee', {
       rule: 'A sentinel never goes back to an older configuration, even after a crash.',
       cause: [saying('went back', sentinel.wentBack)],
       goal: 'a sentinel adopts a configuration',
     }),
-    'configuration-spreads': about('epochs', 'liveness', {
+    'configuration-spreads': statement('epochs', 'liveness', {
       rule:
         'A sentinel passes on its latest configuration and epoch, and adopts any newer ones. While it is up, its ' +
         'currentEpoch never falls. It stands only in an epoch that is higher than its configEpoch and every ' +
@@ -217,7 +218,7 @@ export const statements = {
       ],
       goal: 'a sentinel adopts a configuration',
     }),
-    'careful-demotion': about('epochs', 'guarantee', {
+    'careful-demotion': statement('epochs', 'guarantee', {
       rule: 'A sentinel gives a newer configuration time to arrive before it imposes its own on a server.',
       cause: [
         saying(
@@ -233,14 +234,14 @@ export const statements = {
       ],
       goal: 'a sentinel tells a server whom to follow',
     }),
-    'demotion-delayed': about('epochs', 'convention', {
+    'demotion-delayed': statement('epochs', 'convention', {
       rule: 'A sentinel lets a server disagree for three periods before it corrects it.',
       cause: [
         saying('had disagreed for only', 'The wait is too short, or starts before the first pong that disagrees.'),
       ],
       goal: 'a sentinel tells a server whom to follow',
     }),
-    'attempts-spaced': about('sentinel', 'cost', {
+    'attempts-spaced': statement('sentinel', 'cost', {
       rule: 'After a vote, a sentinel does not stand for at least failoverTimeout.',
       cause: [
         saying(
@@ -251,7 +252,7 @@ export const statements = {
       ],
       goal: 'a sentinel asks for votes',
     }),
-    'failover-in-time': about('sentinel', 'cost', {
+    'failover-in-time': statement('sentinel', 'cost', {
       rule:
         'A sentinel sends pings and hellos at least every 1.5 periods, and takes each step of a failover within a ' +
         'few periods of when it becomes possible.',
@@ -282,7 +283,7 @@ export const statements = {
       ],
       goal: 'a sentinel completes a failover',
     }),
-    'one-master': about('epochs', 'liveness', {
+    'one-master': statement('epochs', 'liveness', {
       rule: 'In the end, all sentinels name one running master, and all other servers follow it.',
       cause: [
         saying(['sentinel still names', 'no hello that names'], sentinel.stuckFailover),
@@ -292,7 +293,7 @@ export const statements = {
     }),
   },
   C: {
-    'owner-serves': about('claims', 'guarantee', {
+    'owner-serves': statement('claims', 'guarantee', {
       rule: "A node's slot table decides which keys it serves and which master it follows.",
       cause: [
         saying(
@@ -312,7 +313,7 @@ export const statements = {
       ],
       goal: 'a master serves a key',
     }),
-    'clients-redirected': about('claims', 'liveness', {
+    'clients-redirected': statement('claims', 'liveness', {
       rule: 'A node serves its own slots and answers MOVED for the others, unless the cluster is down.',
       cause: [
         saying('but its table names', cluster.firstOwnerNamed),
@@ -325,7 +326,7 @@ export const statements = {
       ],
       goal: 'a node answers MOVED',
     }),
-    'minority-stops': about('claims', 'guarantee', {
+    'minority-stops': statement('claims', 'guarantee', {
       rule: 'A node without a majority of the masters stops serving, and waits before it serves again.',
       cause: [
         saying(
@@ -340,14 +341,14 @@ export const statements = {
       ],
       goal: 'a node answers CLUSTERDOWN',
     }),
-    'majority-flags': about('gossip', 'guarantee', {
+    'majority-flags': statement('gossip', 'guarantee', {
       rule:
         'A node is suspected only after nodeTimeout without a heartbeat from it, or while it is flagged FAIL. It is ' +
         'flagged only if a majority of the masters have recently suspected it, or a fail message names it.',
       cause: [saying('of silence', cluster.earlySuspicion), saying('That takes', cluster.invalidReports)],
       goal: 'a node collects a majority of reports',
     }),
-    'failures-detected': about('gossip', 'liveness', {
+    'failures-detected': statement('gossip', 'liveness', {
       rule: 'A failed node is flagged FAIL, and a node that returns is cleared. No node flags itself.',
       cause: [
         saying(
@@ -362,14 +363,14 @@ export const statements = {
       ],
       goal: 'a node collects a majority of reports',
     }),
-    'newest-claim-wins': about('claims', 'guarantee', {
+    'newest-claim-wins': statement('claims', 'guarantee', {
       rule:
         "A slot's owner or epoch changes only for a claim to that slot that has a higher epoch or wins a tie. Its " +
         'epoch never falls, even across crashes. The claims that a node sends match its table.',
       cause: [saying(['gave slot', 'changed the epoch', 'booted with slot'], cluster.rowReplaced)],
       goal: 'a node adopts a claim',
     }),
-    'claims-spread': about('claims', 'liveness', {
+    'claims-spread': statement('claims', 'liveness', {
       rule:
         'A node makes complete claims, adopts newer claims and epochs, and corrects older claims. Any new epoch that ' +
         'it chooses is higher than every epoch in its table and every currentEpoch that it has received. A replica ' +
@@ -398,7 +399,7 @@ export const statements = {
       ],
       goal: 'a node adopts a claim',
     }),
-    'masters-elect': about('claims', 'guarantee', {
+    'masters-elect': statement('claims', 'guarantee', {
       rule:
         'Unless it is ordered to, a replica takes over only if it has synchronised and has valid votes from a ' +
         'majority of the masters. Only a master votes, for at most one replica in each epoch, and only to replace an ' +
@@ -422,14 +423,14 @@ export const statements = {
       ],
       goal: 'a replica wins an election',
     }),
-    'best-stands-first': about('claims', 'result', {
+    'best-stands-first': statement('claims', 'result', {
       rule:
         'A replica stands only while its master is flagged FAIL, and first waits one period for each replica that ' +
         'is ahead of it.',
       cause: [saying('its rank was', cluster.replicaAhead)],
       goal: 'a replica asks for votes',
     }),
-    'election-in-time': about('claims', 'cost', {
+    'election-in-time': statement('claims', 'cost', {
       rule: 'A node takes each step from a heartbeat to a won election within a few periods.',
       cause: [
         saying('a majority had voted for it', 'Votes are not counted, or the threshold is too high.'),
@@ -444,12 +445,12 @@ export const statements = {
       ],
       goal: 'a replica wins an election',
     }),
-    'epochs-distinct': about('claims', 'liveness', {
+    'epochs-distinct': statement('claims', 'liveness', {
       rule: 'In the end, no two masters have the same configuration epoch.',
       cause: [saying('still share', cluster.collisionStays)],
       missing: awaiting(({ statuses }) => end.epochShared(statuses)),
     }),
-    'one-owner': about('claims', 'liveness', {
+    'one-owner': statement('claims', 'liveness', {
       rule: 'In the end, all nodes agree on the owner of each slot, and a failed master has been replaced.',
       cause: [
         saying(['has not replaced', 'has taken over'], cluster.stuckElection),
@@ -459,7 +460,7 @@ export const statements = {
     }),
   },
   D: {
-    'one-home': about('moving', 'guarantee', {
+    'one-home': statement('moving', 'guarantee', {
       rule:
         'No key has two homes: once the target has served a key, the source never does. The source accepts no write ' +
         'to a key that it has sent. Until the target owns the slot, it executes a command for that slot only if the ' +
@@ -482,19 +483,19 @@ export const statements = {
       ],
       goal: 'the target serves a client that follows an ASK',
     }),
-    'move-keeps-writes': about('moving', 'guarantee', {
+    'move-keeps-writes': statement('moving', 'guarantee', {
       rule: 'Moving a slot loses no write.',
       cause: [saying('no failover explains', cluster.overwritten)],
       goal: 'a slot with keys changes hands',
     }),
-    'steps-replicated': about('moving', 'safety', {
+    'steps-replicated': statement('moving', 'safety', {
       rule:
         'A master announces a step of a move only after its replicas have it. Its snapshots include the marks of ' +
         'unfinished moves.',
       cause: [saying('have the mark', cluster.markNotAnEntry), saying(' while ', cluster.announcedEarly)],
       goal: 'a master confirms a step',
     }),
-    'ask-followed': about('moving', 'liveness', {
+    'ask-followed': statement('moving', 'liveness', {
       rule: 'The source answers ASK for a key that it does not have, and the target then serves that key.',
       cause: [
         saying(
@@ -504,7 +505,7 @@ export const statements = {
       ],
       goal: 'the source answers ASK',
     }),
-    'move-ends': about('moving', 'liveness', {
+    'move-ends': statement('moving', 'liveness', {
       rule: 'In the end, the target owns the slot, and the source has none of its keys.',
       cause: [saying(['still assigns slot', 'started to move slot'], cluster.stuckMove)],
       missing: awaiting(

@@ -1,5 +1,5 @@
 /** The checks of part C. */
-import { type Json, lessonStep, type NodeId, script, times, withHint } from '#course';
+import { type Json, lessonStep, type NodeId, type Script, script, times, withHint } from '#course';
 import type { Claim, Message, MessageOf } from '../../messages.ts';
 import * as redis from '../index.ts';
 import { keySlots } from '../public.suite.ts';
@@ -11,24 +11,22 @@ import {
   type Fields,
   fromNow,
   INSTANT,
+  listsOnly,
   NEXT_PERIOD,
   ok,
   P,
-  reboots,
-  type Script,
   SOON,
   scriptedExcept,
-  shows,
   tells,
   tellsAndInterrupts,
   value,
 } from './common.ts';
 
-const { ask, crash, expect, hold, never, output, sends, sendsMatching, wait } = script;
+const { ask, crash, expect, hold, may, never, output, reboot, restart, sends, sendsMatching, status, wait } = script;
 const { get, set } = redis;
 
-const hashes = (subject: string, keys: string[]) =>
-  withHint(subject, {
+const hashes = (hint: string, keys: string[]) =>
+  withHint(hint, {
     call: { file: 'cluster-node.ts', export: 'keySlot' },
     cases: { table: keys.map((key) => [key]) },
     check([key]: readonly Json[], answer: unknown) {
@@ -50,7 +48,7 @@ const successor = (owner: NodeId, epoch = 4) => ({ ...claims.a1, owner, epoch })
 function cluster(real: NodeId[], sizes = [3, 1, 1]) {
   const shards = redis.shardsOf(sizes);
   const nodes = scriptedExcept(real, redis.cluster(shards, { slots: redis.slotTable(shards, SLOTS) }));
-  return (subject: string, script: Script) => check('C', subject, nodes, script);
+  return (hint: string, script: Script) => check('C', hint, nodes, script);
 }
 const a1 = cluster(['a1']);
 const a2 = cluster(['a2']);
@@ -79,9 +77,9 @@ const gossips = (from: NodeId, fields: Fields, situation: string, within = NEXT_
     within,
     `${situation}, but ${from} sent ${to} no \`heartbeat\` with ${JSON.stringify(fields)}.`,
   );
-const assigns = (slot: number, owner: NodeId) => script.status('b1', (it) => Object(it).slots[slot]?.owner === owner);
+const assigns = (slot: number, owner: NodeId) => status('b1', { slots: { [slot]: { owner } } });
 const follows = (node: NodeId, master: NodeId) => [
-  expect(shows(node, 'master', master), SOON, `${master} has the newest claim, but ${node} did not follow it.`),
+  expect(status(node, { master }), SOON, `${master} has the newest claim, but ${node} did not follow it.`),
   expect(sends(node, master, { type: 'psync' }), NEXT_PERIOD, `${node} follows ${master}, but sent it no \`psync\`.`),
 ];
 
@@ -98,7 +96,7 @@ const redirects = (node: NodeId, owner: NodeId) =>
 const timesOut = wait(4.2 * P);
 const listsSuspect = (node: NodeId) =>
   sendsMatching({ from: 'b1', type: 'heartbeat', where: (it) => Object(it).suspects.includes(node) });
-const flags = (node: NodeId, failed = 'a1') => script.status(node, (it) => Object(it).failed.includes(failed));
+const flags = (node: NodeId, failed = 'a1') => status(node, (it) => Object(it).failed.includes(failed));
 const neverFlags = (node: NodeId, situation: string) =>
   never(flags(node), 6 * P, `${situation}, but ${node} flagged a1.`);
 const failOfA1 = { type: 'fail', node: 'a1' } as const;
@@ -140,11 +138,11 @@ const wins = [
   gossips('a2', { claim: successor('a2') }, 'Two of three masters voted for a2', 2.5 * P),
 ];
 const staysReplica = (situation: string) =>
-  never(shows('a2', 'master', null), P, `${situation}, but a2 became a master.`);
+  never(status('a2', { master: null }), P, `${situation}, but a2 became a master.`);
 
 const takesOver = [ask('a2', { type: 'takeover' }), wait(1)];
 const keepsEpoch = (node: NodeId, situation: string) =>
-  never(shows(node, 'currentEpoch', 4), NEXT_PERIOD, `${situation}, but ${node} took a new epoch.`);
+  never(status(node, { currentEpoch: 4 }), NEXT_PERIOD, `${situation}, but ${node} took a new epoch.`);
 
 export const clusterSteps = [
   ...lessonStep('C1', 'Hash', 'cluster-node.ts', [
@@ -220,7 +218,7 @@ export const clusterSteps = [
     a2('Changing the table but not the role', [learns('a2', { ...successor('a3'), slots: [3] }), follows('a2', 'a3')]),
     a1('Not storing the table', [
       learns('a1', successor('a2')),
-      reboots('a1'),
+      reboot('a1'),
       gossips('a1', { claim: successor('a2') }, 'a1 knew of its successor before it restarted'),
     ]),
   ]),
@@ -260,7 +258,7 @@ export const clusterSteps = [
     ]),
     b1('Serving as soon as the majority is back', [
       wait(3 * P),
-      reboots('b1'),
+      reboot('b1'),
       tells('c1', 'b1', heartbeat(claims.c1)),
       isDown('b1', 1, 'b1 has only just booted'),
       wait(7.5 * P),
@@ -275,13 +273,13 @@ export const clusterSteps = [
       hears('a1', 'c1'),
       joins,
       answers('a1', set(1, keyOfA), ok, 'a1 owns the slot and hears from every master'),
-      expect(shows('a2', 'offset', 1), SOON, 'a1 accepted a write, but its replica a2 did not get it.'),
+      expect(status('a2', { offset: 1 }), SOON, 'a1 accepted a write, but its replica a2 did not get it.'),
     ]),
   ]),
   ...lessonStep('C4', 'Flag', 'cluster-node.ts', [
     b1('Listing the suspects', [
       wait(3 * P),
-      reboots('b1'),
+      reboot('b1'),
       hears('b1', 'c1'),
       tells('a1', 'b1', heartbeat(claims.a1)),
       never(
@@ -337,9 +335,9 @@ export const clusterSteps = [
     b1('Never clearing the flag', [
       learnsOfFailure('b1'),
       repeats('a2', 'b1', heartbeat(claims.a1)),
-      never(shows('b1', 'failed', []), P, "b1 cleared a1's flag, although it heard only from a1's replica."),
+      never(listsOnly('b1', 'failed', []), P, "b1 cleared a1's flag, although it heard only from a1's replica."),
       hears('b1', 'a1'),
-      expect(shows('b1', 'failed', []), 8 * P, 'a1 has been back for 8 periods, but b1 did not clear its flag.'),
+      expect(listsOnly('b1', 'failed', []), 8 * P, 'a1 has been back for 8 periods, but b1 did not clear its flag.'),
     ]),
   ]),
   ...lessonStep('C5', 'Vote', 'cluster-node.ts', [
@@ -365,7 +363,7 @@ export const clusterSteps = [
       votesFor('a2', 4),
       wait(5.5 * P),
       refuses('b1', 4, 'b1 has voted for a2 in epoch 4'),
-      reboots('b1'),
+      reboot('b1'),
       learnsOfFailure('b1'),
       refuses('b1', 4, 'b1 voted for a2 in epoch 4 before it restarted'),
     ]),
@@ -411,7 +409,7 @@ export const clusterSteps = [
       timesOut,
       ['a2', 'a3'].map((to) => ask('c1', redis.send(to, failOfA1))),
       // A design may leave it to the second attempt to break a tie.
-      script.may(sends(['a2', 'a3'], 'b1', askFailover(5)), 16 * P),
+      may(sends(['a2', 'a3'], 'b1', askFailover(5)), 16 * P),
       never(sends(['a2', 'a3'], 'b1', askFailover(5)), INSTANT, 'a2 and a3 stood at the very same instant.'),
     ]),
     pair('Standing only once', [stands, standsAgain]),
@@ -425,8 +423,8 @@ export const clusterSteps = [
     pair('Standing when the reason has gone', [
       stands,
       hold({ to: 'a1' }),
-      script.restart('a1'),
-      expect(shows('a2', 'failed', []), 8 * P, 'a1 has been back for 8 periods, but a2 did not clear its flag.'),
+      restart('a1'),
+      expect(listsOnly('a2', 'failed', []), 8 * P, 'a1 has been back for 8 periods, but a2 did not clear its flag.'),
       fromNow,
       neverStands(10 * P, 'a1 is no longer flagged'),
     ]),
@@ -450,7 +448,7 @@ export const clusterSteps = [
       staysReplica('Only b1 has voted, twice'),
     ]),
     // `newest-claim-wins` judges the boot.
-    pair('From the votes to the claim', [wins, reboots('a2'), wait(1)]),
+    pair('From the votes to the claim', [wins, reboot('a2'), wait(1)]),
     pair('From the votes to the claim', [wins, vote('b1'), neverStands(10 * P, 'a2 has already won')]),
     pairOfFour('Counting votes that do not count', [
       masterFails,
@@ -488,7 +486,7 @@ export const clusterSteps = [
     a2('The takeover', [
       takesOver,
       gossips('a2', { claim: successor('a2'), currentEpoch: 4 }, 'a2 got `takeover`'),
-      reboots('a2'),
+      reboot('a2'),
       wait(1),
     ]),
     a1('Taking a new epoch when you should not', [
@@ -526,7 +524,7 @@ export const clusterSteps = [
       takesOver,
       hears('a2', 'b1'),
       never(
-        shows('a2', 'currentEpoch', 5),
+        status('a2', { currentEpoch: 5 }),
         NEXT_PERIOD,
         "b1's claim has a lower epoch than a2's, but a2 took a new one.",
       ),

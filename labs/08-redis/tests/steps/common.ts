@@ -1,12 +1,11 @@
 /** What the checks of all parts share. Their deadlines are the specification's, which are wider than the lesson's. */
-import { type Instruction, type Json, type NodeId, type NodePlan, script, withHint } from '#course';
+import { type Json, type NodeId, type NodePlan, type Script, script, withHint } from '#course';
 import type { Message } from '../../messages.ts';
 import * as redis from '../index.ts';
 
-const { ask, crash, discard, expect, never, output, restart, wait } = script;
+const { ask, crashInside, discard, expect, never, output, restart, status, wait } = script;
 
 export type Fields = { readonly [name: string]: Json };
-export type Script = readonly (Instruction | Script)[];
 
 export const P = redis.PERIOD;
 /** How long each message takes in `redis.calm`, in ms. */
@@ -19,7 +18,6 @@ export const SOON = P / 4;
 export const NEXT_PERIOD = 1.5 * P;
 
 const parts = { A: redis.partA, B: redis.partB, C: redis.partC, D: redis.partD };
-const flatten = (script: Script): Instruction[] => script.flatMap((it) => ('kind' in it ? it : flatten(it)));
 
 /**
  * These safety rules span several steps, so a slip in a later step would fail the check of an earlier one. The scripts
@@ -35,15 +33,15 @@ const spanningRules = [
 ];
 
 /**
- * `subject`: the title of the hint or mistake that a failure leads to. Only the safety rules apply, because the others
+ * `hint`: the title of the hint or mistake that a failure leads to. Only the safety rules apply, because the others
  * demand later steps.
  */
-export const check = (part: keyof typeof parts, subject: string, nodes: readonly NodePlan[], script: Script) =>
-  withHint(subject, {
+export const check = (part: keyof typeof parts, hint: string, nodes: readonly NodePlan[], script: Script) =>
+  withHint(hint, {
     protocol: parts[part].protocol,
     world: redis.calm(nodes, 100),
     properties: redis.judging(part).filter((rule) => rule.class === 'safety' && !spanningRules.includes(rule.id)),
-    script: flatten(script),
+    script,
   });
 
 /** The other nodes send only what the script tells them to. */
@@ -54,7 +52,6 @@ export const scriptedExcept = (real: readonly NodeId[], nodes: readonly NodePlan
 export const fromNow = discard({ type: [] });
 /** Long enough for a replica to copy its master, and to report that. */
 export const connects = wait(2.3 * P);
-export const reboots = (node: NodeId) => [crash(node), restart(node)];
 
 /** Sends the message, and waits until it has arrived. */
 export const tells = (from: NodeId, to: NodeId, message: Message) => [
@@ -66,14 +63,16 @@ export const tells = (from: NodeId, to: NodeId, message: Message) => [
 export const tellsAndInterrupts = (from: NodeId, to: NodeId, message: Message, keep: number): Script => [
   ask(from, redis.send(to, message)),
   wait(DELAY - INSTANT),
-  { kind: 'crash-inside', node: to, keep },
+  crashInside(to, keep),
   wait(1),
   restart(to),
 ];
 
-/** The node's status changes, and then has this value in this field. */
-export const shows = (node: NodeId, field: string, value: Json) =>
-  script.status(node, (status) => JSON.stringify(Object(status)[field]) === JSON.stringify(value));
+/** The node's status changes, and this field then has no other items. With `status`, it could have more. */
+export const listsOnly = (node: NodeId, field: 'data' | 'failed', items: Json[]) => ({
+  ...status(node, (it) => JSON.stringify(Object(it)[field]) === JSON.stringify(items)),
+  fields: { [field]: items },
+});
 
 /** `situation` is the first half of the sentence that reports a missing reply. */
 export function answers(node: NodeId, command: { type: string; id: number }, reply: Fields, situation: string): Script {
@@ -95,6 +94,3 @@ export const value = (text: string | null) => ({ type: 'value', value: text });
 export const error = (code: string) => ({ type: 'error', code });
 export const writes = (node: NodeId, id: number, key: string, client?: string) =>
   answers(node, redis.set(id, key, client), ok, `${node} is a master`);
-
-/** The messages that bring a replica up to date. */
-export const copiesTo = (to: NodeId) => ({ to, type: ['stream', 'partialResync', 'fullResync'] });

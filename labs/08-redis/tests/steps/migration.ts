@@ -1,27 +1,24 @@
 /** The checks of part D. */
-import { lessonStep, type NodeId, script } from '#course';
+import { lessonStep, type NodeId, type Script, script } from '#course';
 import * as redis from '../index.ts';
 import {
   answers,
   check,
   connects,
-  copiesTo,
   error,
+  listsOnly,
   NEXT_PERIOD,
   ok,
   P,
-  reboots,
-  type Script,
   SOON,
   scriptedExcept,
-  shows,
   tells,
   value,
   writes,
 } from './common.ts';
 
-const { ask, crash, discard, expect, hold, never, output, releaseAll, sends, sendsMatching, wait } = script;
-const { get, set } = redis;
+const { ask, crash, discard, expect, heal, hold, never, output, reboot, sends, sendsMatching, status, wait } = script;
+const { copiesTo, get, set } = redis;
 
 const SLOTS = 4;
 const oldKey = `{${redis.keyIn(0, SLOTS)}}1`;
@@ -42,7 +39,7 @@ function cluster(sizes: number[], real: NodeId[]) {
     suspects: [],
   };
   const c1IsUp = real.map((to) => ask('c1', { type: 'repeat', to, message }));
-  return (subject: string, script: Script) => check('D', subject, nodes, [c1IsUp, script]);
+  return (hint: string, script: Script) => check('D', hint, nodes, [c1IsUp, script]);
 }
 const masters = cluster([1, 1, 1], ['a1', 'b1']);
 const withSourceReplica = cluster([2, 1, 1], ['a1', 'a2', 'b1']);
@@ -70,7 +67,7 @@ const hasKey = [joins, writes('a1', 1, oldKey), wait(SOON)];
 /** Both sides are marked, but nothing moves. */
 const marked = [hasKey, hold({ type: ['restore', 'handOver'] }), marksBoth];
 /** Lets the keys move, but not the slot. */
-const unblocks = [discard({ type: 'handOver' }), releaseAll, hold({ type: 'handOver' })];
+const unblocks = [discard({ type: 'handOver' }), heal('late'), hold({ type: 'handOver' })];
 
 const isFlagged = (node: NodeId, by: NodeId) => [wait(4.2 * P), tells('c1', by, { type: 'fail', node })];
 const failsOver = (from: NodeId, to: NodeId) => [crash(from), ask(to, { type: 'takeover' }), isFlagged(from, to)];
@@ -105,7 +102,7 @@ const handsOver = expect(
 const getsSlot = tells('a1', 'b1', { type: 'handOver', slot: 0 });
 const claims = (slot: number, epoch: number) =>
   expect(
-    script.status('b1', (it) => Object(it).slots[slot]?.owner === 'b1' && Object(it).slots[slot].epoch === epoch),
+    status('b1', { slots: { [slot]: { owner: 'b1', epoch } } }),
     NEXT_PERIOD,
     `b1 got \`handOver\` for slot 0, but did not claim slot ${slot} in the next epoch, ${epoch}.`,
   );
@@ -166,13 +163,13 @@ export const migrationSteps = [
       failsOver('b1', 'b2'),
       ask('b2', { ...importing, id: 4 }),
       withholds('b2'),
-      releaseAll,
+      heal('late'),
       confirms('b2', 4),
     ]),
     withSourceReplica('What stays from parts A and C', [
       hasKey,
-      reboots('a2'),
-      expect(shows('a2', 'data', [[oldKey, 'v1']]), 2 * P, "a2 restarted, but did not get a1's key back."),
+      reboot('a2'),
+      expect(listsOnly('a2', 'data', [[oldKey, 'v1']]), 2 * P, "a2 restarted, but did not get a1's key back."),
     ]),
   ]),
   ...lessonStep('D2', 'Redirect', 'migrating-node.ts', [
@@ -242,7 +239,7 @@ export const migrationSteps = [
       hold({ type: 'handOver' }),
       marksBoth,
       ['a1', 'a2'].map((node) =>
-        expect(shows(node, 'data', []), 8 * P, `Both keys had time to move, but ${node} did not delete them.`),
+        expect(listsOnly(node, 'data', []), 8 * P, `Both keys had time to move, but ${node} did not delete them.`),
       ),
     ]),
     masters('Lost messages and failovers', [
@@ -310,7 +307,7 @@ export const migrationSteps = [
       claims(0, 4),
       getsSlot,
       never(
-        shows('b1', 'currentEpoch', 5),
+        status('b1', { currentEpoch: 5 }),
         P,
         'b1 already owned slot 0, but took a new epoch for a repeated `handOver`.',
       ),

@@ -1,34 +1,31 @@
 /** The checks of part A. */
-import { lessonStep, type NodeId, script, times } from '#course';
+import { lessonStep, type NodeId, type Script, script, times } from '#course';
 import type { ServerOptions } from '../../messages.ts';
 import * as redis from '../index.ts';
 import {
   answers,
   check,
   connects,
-  copiesTo,
   error,
+  listsOnly,
   NEXT_PERIOD,
   ok,
   P,
-  reboots,
-  type Script,
   SOON,
-  shows,
   tells,
   value,
   writes,
 } from './common.ts';
 
-const { ask, crash, discard, expect, hold, never, output, release, releaseAll, restart, sends, sendsMatching, wait } =
-  script;
-const { get, set } = redis;
+const { ask, crash, discard, expect, heal, hold, never } = script;
+const { output, reboot, release, restart, sends, sendsMatching, status, wait } = script;
+const { copiesTo, get, set } = redis;
 
 /** The first server is the master, and op is the operator. */
 const servers =
   (ids: NodeId[], options: Partial<ServerOptions> = {}) =>
-  (subject: string, script: Script) =>
-    check('A', subject, [...redis.servers(ids, options), redis.scripted('op')], script);
+  (hint: string, script: Script) =>
+    check('A', hint, [...redis.servers(ids, options), redis.scripted('op')], script);
 const one = servers(['a']);
 // With so short a backlog, a replica that misses two writes gets a snapshot, whether or not step A5 is right.
 const two = servers(['a', 'b'], { backlog: 1 });
@@ -40,7 +37,7 @@ const needsOne = servers(['a', 'b'], { minReplicas: 1, maxLag: 5 * P });
 const needsTwo = servers(['a', 'b', 'c'], { minReplicas: 2 });
 
 const reaches = (node: NodeId, offset: number, within: number, situation: string) =>
-  expect(shows(node, 'offset', offset), within, `${situation}, but ${node} did not reach offset ${offset}.`);
+  expect(status(node, { offset }), within, `${situation}, but ${node} did not reach offset ${offset}.`);
 const keepsReporting = (from: NodeId, to: NodeId) =>
   times(3, () =>
     expect(
@@ -62,7 +59,7 @@ const counts = (id: number, replicas: number, within: number, situation: string)
 
 const takesRole = (node: NodeId, master: NodeId | null) => [
   ask('op', redis.replicaOf(node, master)),
-  expect(shows(node, 'master', master), SOON, `${node} got \`replicaOf\`, but its master did not become ${master}.`),
+  expect(status(node, { master }), SOON, `${node} got \`replicaOf\`, but its master did not become ${master}.`),
 ];
 const continues = (from: NodeId, situation: string) =>
   expect(sends(from, 'b', { type: 'partialResync' }), 2 * P, `${situation}, but ${from} sent b no \`partialResync\`.`);
@@ -75,7 +72,7 @@ const fallsBehind = (missed: number) => [
   hold(copiesTo('b')),
   times(missed, (i) => [writes('a', 2 + i, `y${i}`), wait(3)]),
   discard(copiesTo('b')),
-  releaseAll,
+  heal('late'),
 ];
 /** a and b are both masters, and accept different writes. Under one ID, that would violate `replica-prefix`. */
 const diverges = [connects, takesRole('b', null), writes('a', 1, 'x'), writes('b', 2, 'x')];
@@ -83,7 +80,7 @@ const diverges = [connects, takesRole('b', null), writes('a', 1, 'x'), writes('b
 const survivesLateCopies = [
   writes('a', 8, 'x'),
   wait(SOON),
-  releaseAll,
+  heal('late'),
   wait(SOON),
   answers('b', get(9, 'x'), value('v8'), 'b had the latest write when a late message arrived'),
 ];
@@ -111,7 +108,7 @@ export const replicationSteps = [
     // Under one ID, these writes would violate `replica-prefix`.
     one(
       'Reusing an ID',
-      times(3, (i) => [writes('a', 1 + i, 'x'), reboots('a')]),
+      times(3, (i) => [writes('a', 1 + i, 'x'), reboot('a')]),
     ),
     twoMasters('Reusing an ID', [writes('a', 1, 'x'), writes('b', 2, 'x')]),
   ]),
@@ -166,20 +163,20 @@ export const replicationSteps = [
     ]),
     two('Answering psync', [
       inSync,
-      reboots('a'),
+      reboot('a'),
       writes('a', 2, 'x'),
       connects,
       answers('b', get(3, 'x'), value('v2'), 'b has had time to copy a, which restarted and accepted a write'),
     ]),
     // `replica-prefix` forbids b to keep x if a has lost it, or to add it to the new history.
-    two('Keeping part of the old history', [inSync, reboots('a'), connects]),
+    two('Keeping part of the old history', [inSync, reboot('a'), connects]),
     two('Applying a message that does not fit', [
       connects,
       hold({ type: 'stream' }),
       writes('a', 1, 'x'),
-      reboots('a'),
+      reboot('a'),
       connects,
-      releaseAll,
+      heal('late'),
       wait(SOON),
     ]),
   ]),
@@ -288,8 +285,8 @@ export const replicationSteps = [
     two('Forgetting the role in a crash', [
       takesRole('b', null),
       takesRole('a', 'b'),
-      reboots('a'),
-      reboots('b'),
+      reboot('a'),
+      reboot('b'),
       writes('b', 1, 'x'),
     ]),
     two('Leaving a role', [
@@ -316,7 +313,7 @@ export const replicationSteps = [
       inSync,
       takesRole('b', 'c'),
       release({ from: 'a' }),
-      never(shows('b', 'offset', 1), SOON, 'b follows c, but applied a late message from its former master, a.'),
+      never(status('b', { offset: 1 }), SOON, 'b follows c, but applied a late message from its former master, a.'),
     ]),
     two('Treating a repeated order as a change', [
       inSync,
@@ -370,7 +367,7 @@ export const replicationSteps = [
       diverges,
       takesRole('a', 'b'),
       expect(
-        shows('a', 'data', [['x', 'v2']]),
+        listsOnly('a', 'data', [['x', 'v2']]),
         2 * P,
         'a had a write that its new master b never had, but did not replace its data with a snapshot.',
       ),
@@ -381,7 +378,11 @@ export const replicationSteps = [
       takesRole('b', 'op'),
       takesRole('b', null),
       takesRole('a', 'b'),
-      expect(shows('a', 'data', [['y', 'v2']]), 2 * P, 'a shares no history with b, but did not load its snapshot.'),
+      expect(
+        listsOnly('a', 'data', [['y', 'v2']]),
+        2 * P,
+        'a shares no history with b, but did not load its snapshot.',
+      ),
     ]),
     shortBacklog('Keeping the backlog after a snapshot', [
       fallsBehind(2),

@@ -1,5 +1,5 @@
 /** The checks of part B. The servers are scripted, so these do not depend on part A. */
-import { lessonStep, type NodeId, script, times } from '#course';
+import { lessonStep, type NodeId, type Script, script, times } from '#course';
 import type { SentinelOptions } from '../../messages.ts';
 import * as redis from '../index.ts';
 import {
@@ -9,16 +9,13 @@ import {
   INSTANT,
   NEXT_PERIOD,
   P,
-  reboots,
-  type Script,
   SOON,
   scriptedExcept,
-  shows,
   tells,
   tellsAndInterrupts,
 } from './common.ts';
 
-const { ask, expect, never, sends, sendsMatching, wait } = script;
+const { ask, expect, never, reboot, sends, sendsMatching, status, wait } = script;
 
 /** What each server says in its pongs. The best replica is c. */
 const pongs = {
@@ -38,8 +35,8 @@ const fallsSilent = (server: NodeId) => [ask(server, { type: 'reply', on: 'ping'
 /** By default only s1 runs your code, the quorum is a majority, `downAfter` is 2 P, and `failoverTimeout` is 5 P. */
 function sentinels(count: number, options: Partial<SentinelOptions> = {}, real = ['s1']) {
   const nodes = scriptedExcept(real, [...redis.servers(watched), ...redis.sentinels(count, watched, options)]);
-  return (subject: string, script: Script) =>
-    check('B', subject, nodes, [watched.map((server) => answersPings(server)), script]);
+  return (hint: string, script: Script) =>
+    check('B', hint, nodes, [watched.map((server) => answersPings(server)), script]);
 }
 const three = sentinels(3);
 const alone = sentinels(1);
@@ -49,9 +46,9 @@ const four = sentinels(4, { quorum: 2 });
 const rivals = sentinels(3, { quorum: 1 }, ['s1', 's2']);
 
 const sees = (state: string, within: number, situation: string) =>
-  expect(shows('s1', 'sees', state), within, `${situation}, but s1 did not set \`sees\` to '${state}'.`);
+  expect(status('s1', { sees: state }), within, `${situation}, but s1 did not set \`sees\` to '${state}'.`);
 const neverSees = (state: string, within: number, situation: string) =>
-  never(shows('s1', 'sees', state), within, `${situation}, but s1 set \`sees\` to '${state}'.`);
+  never(status('s1', { sees: state }), within, `${situation}, but s1 set \`sees\` to '${state}'.`);
 /** Long enough for any design to see SDOWN. */
 const suspects = [fallsSilent('a'), wait(4.2 * P)];
 
@@ -254,7 +251,7 @@ export const sentinelSteps = [
     ]),
     three('Voting only if the master looks down', votesFor('s2', 1)),
     three('Voting twice in an epoch', [votesFor('s2', 2), refuses('s3', 2), votesFor('s2', 3), refuses('s3', 2)]),
-    three('Forgetting the vote in a crash', [votesFor('s2', 1), reboots('s1'), refuses('s3', 1)]),
+    three('Forgetting the vote in a crash', [votesFor('s2', 1), reboot('s1'), refuses('s3', 1)]),
     // If the first vote of an epoch got out, `one-vote` forbids the second.
     three(
       'Forgetting the vote in a crash',
@@ -264,7 +261,7 @@ export const sentinelSteps = [
   ...lessonStep('B4', 'Stand', 'sentinel.ts', [
     three('From ODOWN to a request', stands),
     three('Standing without ODOWN', [suspects, neverStands(1, 3 * P, 'No other sentinel agreed that a is down')]),
-    three('Not recording your own vote', [stands, refuses('s3', 1), reboots('s1'), refuses('s3', 1)]),
+    three('Not recording your own vote', [stands, refuses('s3', 1), reboot('s1'), refuses('s3', 1)]),
     three('The pause after a vote', [
       stands,
       neverStands(2, 5 * P - 1, 'Its last attempt is less than `failoverTimeout` old'),
@@ -300,7 +297,11 @@ export const sentinelSteps = [
     ]),
     alone('From ODOWN to a request', [
       suspects,
-      expect(shows('s1', 'currentEpoch', 1), 4 * P, 'a is silent, and s1 is a quorum by itself, but it did not stand.'),
+      expect(
+        status('s1', { currentEpoch: 1 }),
+        4 * P,
+        'a is silent, and s1 is a quorum by itself, but it did not stand.',
+      ),
     ]),
   ]),
   ...lessonStep('B5', 'Promote', 'sentinel.ts', [
@@ -396,14 +397,14 @@ export const sentinelSteps = [
       saysHello({ currentEpoch: 5 }, NEXT_PERIOD, 's1 knew of epoch 5 when it was asked to vote in epoch 3'),
     ]),
     // `configuration-kept` judges each boot.
-    three('Not storing the configuration', [hello('b', 2), reboots('s1'), wait(1)]),
-    three('Not storing the configuration', [announces, reboots('s1'), wait(1)]),
+    three('Not storing the configuration', [hello('b', 2), reboot('s1'), wait(1)]),
+    three('Not storing the configuration', [announces, reboot('s1'), wait(1)]),
     three('Announcing the current epoch', [
       wins,
       promotes('c'),
       hello('a', 0, 5),
       answersPings('c', { master: null }),
-      never(shows('s1', 'configEpoch', 5), 4 * P, 's1 won epoch 1, but announced its master with epoch 5.'),
+      never(status('s1', { configEpoch: 5 }), 4 * P, 's1 won epoch 1, but announced its master with epoch 5.'),
     ]),
     three('Keeping what was about the old master', [
       stands,

@@ -1,6 +1,6 @@
 /** What the specification promises about the worlds. Its table is generated from this, and the storms draw from it. */
 import { typed, type WorldPlan } from '#course';
-import type { RedisTypes } from '../rules/roles.ts';
+import type { RedisTypes } from '../protocol.ts';
 
 type Options = RedisTypes['options'];
 

@@ -6,10 +6,10 @@ import { playedSentinels } from './played-sentinels.ts';
 
 const { judging, idsOf, stormOf } = redis;
 
-const replication = stormOf('A', 'more-replication', 80);
-const sentinels = stormOf('B', 'more-sentinels', 10);
-const clusters = stormOf('C', 'more-clusters', 8);
-const moves = stormOf('D', 'more-moves', 14);
+const replication = stormOf({ part: 'A', id: 'more-replication', seeds: 80 });
+const sentinels = stormOf({ part: 'B', id: 'more-sentinels', seeds: 10 });
+const clusters = stormOf({ part: 'C', id: 'more-clusters', seeds: 8 });
+const moves = stormOf({ part: 'D', id: 'more-moves', seeds: 14 });
 const oneSentinel = redis.partB.storm({
   id: 'played-sentinels',
   title: 'one sentinel among played servers and sentinels',
@@ -36,13 +36,13 @@ const replaying = (storm: Storm): Storm => ({
 });
 
 export const oldMessages = [
-  stormOf('A', 'old-streams', 8),
-  stormOf('B', 'old-failovers', 3),
-  stormOf('C', 'old-elections', 3),
+  stormOf({ part: 'A', id: 'old-streams', seeds: 8 }),
+  stormOf({ part: 'B', id: 'old-failovers', seeds: 3 }),
+  stormOf({ part: 'C', id: 'old-elections', seeds: 3 }),
 ].map(replaying);
 
 export const disturbedMoves: Storm = {
-  ...stormOf('D', 'disturbed-moves', 4),
+  ...stormOf({ part: 'D', id: 'disturbed-moves', seeds: 4 }),
   title: 'the source and the target of a move each lose a node, and old messages of the move arrive again',
   world: redis.disturbedMove,
 };

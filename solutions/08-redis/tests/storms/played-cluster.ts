@@ -4,7 +4,7 @@
  */
 import type { Draw, NodeId, PlannedWorld } from '#course';
 import * as redis from '#lab/08-redis';
-import type { Claim, Message, Owner } from '../../../labs/08-redis/messages.ts';
+import type { Claim, Message, Owner } from '../../../../labs/08-redis/messages.ts';
 import { HUGE, type PlayedNetwork, playedWorld, type Subject, type Timing, unusualIfHuge } from './played-peers.ts';
 
 type Move = keyof PlayedCluster['moves'];
@@ -260,11 +260,11 @@ class PlayedCluster {
   }
 
   /** The rival takes over, before or after the subject's votes arrive, and falls silent too. */
-  private rivalWins(given: Timing & { epochsAgo?: number } = {}): void {
+  private rivalWins(fixed: Timing & { epochsAgo?: number } = {}): void {
     const { network } = this;
     const { pick, oneIn } = this.draw;
-    const after = given.after ?? pick([0, 1.5, 1.5]);
-    const epochsAgo = given.epochsAgo ?? pick([0, 0, 2]);
+    const after = fixed.after ?? pick([0, 1.5, 1.5]);
+    const epochsAgo = fixed.epochsAgo ?? pick([0, 0, 2]);
     this.currentEpoch++;
     this.claims.push(this.claimBy('a3', Math.max(this.claimOf('a3').epoch, this.currentEpoch - epochsAgo)));
     network.send('c1', { type: 'update', claim: this.claimOf('a3') }, { after: after + 0.05 });
@@ -274,10 +274,10 @@ class PlayedCluster {
   }
 
   /** Sets the heartbeat that the node repeats. By default it starts at some point in the next period. */
-  private heartbeat(node: NodeId, given: Heartbeat = {}): void {
+  private heartbeat(node: NodeId, fixed: Heartbeat = {}): void {
     const { pick } = this.draw;
-    const { suspects, isCurrent = true } = given;
-    const after = given.after ?? pick([0, 0.2, 0.7]);
+    const { suspects, isCurrent = true } = fixed;
+    const after = fixed.after ?? pick([0, 0.2, 0.7]);
     const heartbeat: Message = {
       type: 'heartbeat',
       claim: this.claimOf(node, { isCurrent }),

@@ -11,12 +11,19 @@ import type {
   Strategy,
   WorldPlan,
 } from '#course';
-import { drawFaults, type FaultProfile, pickSize, played, times, typed, within } from '#course';
+import { drawFaults, type FaultProfile, filters, pickSize, played, times, typed, within } from '#course';
 import type { Position, Received, Reply } from '../../messages.ts';
-import { promises } from '../worlds/domain.ts';
-import { epochShared, type Lack, masterMissing, ownerMissing, replicaBehind, type Statuses } from './convergence.ts';
+import type { RedisTypes } from '../protocol.ts';
+import {
+  epochShared,
+  type Lack,
+  masterMissing,
+  ownerMissing,
+  replicaBehind,
+  type Statuses,
+} from '../rules/convergence.ts';
+import { promises } from './domain.ts';
 import * as redis from './nodes.ts';
-import type { RedisTypes } from './roles.ts';
 
 export const networkOf = (period: number, filters: readonly MessageFilter[]) =>
   ({ delay: [period / 200, period / 25], filters }) as const;
@@ -68,7 +75,7 @@ function stormy(
   const unscripted = nodes.filter(({ role }) => role !== 'scripted').map(({ id }) => id);
   const ids = draw.shuffleBy(unscripted, (id) => ['place', id]);
   const scope = { nodes: ids, before: (length - 1) * period };
-  const { faults, filters } = drawFaults(draw, { ...chaos, timeUnit: period }, scope);
+  const { faults, filters: drawn } = drawFaults(draw, { ...chaos, timeUnit: period }, scope);
 
   for (const node of victims) {
     const at = draw.between(2, 7, 'outage', node) * period;
@@ -90,17 +97,17 @@ function stormy(
     faults.push({ kind: 'crash', node, at: 4 * period, waitMs: 10 * period, beforeWriteAfter, restartAfter: 1 });
   }
 
-  filters.unshift({ type: 'stream', where: (it) => JSON.stringify(it).includes(DROPPED_KEY), then: { kind: 'drop' } });
+  drawn.unshift(filters.drop({ type: 'stream', where: (it) => JSON.stringify(it).includes(DROPPED_KEY) }));
   const late = { kind: 'reorder', by: [0, pick([1, 5]) * period] } as const;
   const isReplicationPrompt = oneIn(2);
   if (!isReplicationPrompt)
-    filters.push({ type: pick(['stream', ['partialResync', 'fullResync']]), chance: 0.6, then: late });
+    drawn.push({ type: pick(['stream', ['partialResync', 'fullResync']]), chance: 0.6, then: late });
 
   return {
     nodes: withClocks(draw, nodes),
     // From the healing on, only the plan's `up` decides which nodes run.
     faults: faults.map((fault) => endingBy(scope.before, fault)),
-    network: networkOf(period, filters),
+    network: networkOf(period, drawn),
     healAt: length * period,
   };
 }

@@ -2,7 +2,7 @@
 import type { Draw, Fault, FaultProfile, NodeId, NodePlan, PlannedWorld } from '#course';
 import { drawFaults, typed, unscored } from '#course';
 import * as redis from '#lab/08-redis';
-import type { Message } from '../../../labs/08-redis/messages.ts';
+import type { Message } from '../../../../labs/08-redis/messages.ts';
 
 const { whereMessage } = typed<redis.RedisTypes>();
 const { judging, rules, PERIOD } = redis;

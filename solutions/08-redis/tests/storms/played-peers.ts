@@ -3,12 +3,12 @@
  * correct node could.
  *
  * Most draws here and in the two storms come from a sequence, so reordering them changes the pinned worlds of
- * `storms.ts`.
+ * `index.ts`.
  */
-import type { Draw, Fault, MessageFilter, NodeId, NodePlan, PlannedWorld, Player, Strategy } from '#course';
-import { played, times, typed } from '#course';
+import type { Draw, Fault, NodeId, NodePlan, PlannedWorld, Player, Strategy } from '#course';
+import { filters, played, times, typed } from '#course';
 import * as redis from '#lab/08-redis';
-import type { Command, Message, Received, Reply, ScriptedRequest } from '../../../labs/08-redis/messages.ts';
+import type { Command, Message, Received, Reply, ScriptedRequest } from '../../../../labs/08-redis/messages.ts';
 
 const { whereMessage } = typed<redis.RedisTypes>();
 
@@ -147,11 +147,7 @@ export function playedWorld<Move extends string>(
   const skipsOpening = oneIn(5);
   if (!skipsOpening) namedMoves.push({ at: pick([1.2, 1.2, 5]) * period, move: pick(subject.openings) });
 
-  const duplicates: MessageFilter = {
-    to: node,
-    chance: 0.03,
-    then: { kind: 'duplicate', copies: 1, spread: [0, pick([1, 6]) * period] },
-  };
+  const duplicates = filters.duplicate({ to: node, chance: 0.03 }, [0, pick([1, 6]) * period]);
   return {
     plan: {
       nodes: redis.withClocks(draw, all).map((it) => (it.id === node ? it : redis.scripted(it.id, period))),

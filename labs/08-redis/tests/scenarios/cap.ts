@@ -1,7 +1,7 @@
 /** CAP as an experiment: the same partitions and operations for the student's Redis and for Raft. Times are in ms. */
 import { type Fault, type NodeId, times, toMillis, typed } from '#course';
+import * as redis from '../index.ts';
 import raft from './cap-raft.json' with { type: 'json' };
-import * as redis from './index.ts';
 
 const { PERIOD } = redis;
 export const machines = ['a', 'b', 'c', 'd', 'e'];

@@ -1,6 +1,6 @@
 /** Failover times with the real systems' settings, next to those of Redis 8.8.0 and Valkey 9.1.2 (December 2026). */
 import { type NodePlan, times, typed } from '#course';
-import * as redis from './index.ts';
+import * as redis from '../index.ts';
 
 /** When each event happened, in µs. The first request marks the fault. */
 type Times = Record<string, number>;

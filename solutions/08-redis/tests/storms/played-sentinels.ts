@@ -3,7 +3,7 @@
 import type { Draw, NodeId, PlannedWorld } from '#course';
 import { pickSize, repeated } from '#course';
 import * as redis from '#lab/08-redis';
-import type { Message, MessageOf } from '../../../labs/08-redis/messages.ts';
+import type { Message, MessageOf } from '../../../../labs/08-redis/messages.ts';
 import { HUGE, type PlayedNetwork, playedWorld, type Subject, type Timing, unusualIfHuge } from './played-peers.ts';
 
 const subject: Subject<keyof PlayedSentinels['moves']> = {
@@ -102,7 +102,7 @@ class PlayedSentinels {
     }
   }
 
-  /** Lets s1's failover reach its last step undisturbed. Then a newer failover ends with the old master. */
+  /** Lets s1's failover reach its last stage undisturbed. Then a newer failover ends with the old master. */
   private reinstateMaster(node: NodeId, message: Message): void {
     if (message.type === 'askVote' && this.mayVote(node, message.epoch)) {
       this.currentEpoch = Math.max(this.currentEpoch, message.epoch);
@@ -229,11 +229,11 @@ class PlayedSentinels {
   }
 
   /** The peers complete a failover without s1, and tell it. */
-  private failover(given: Timing & { successor?: NodeId } = {}): void {
+  private failover(fixed: Timing & { successor?: NodeId } = {}): void {
     const { network, master: old } = this;
     const { pick, oneIn } = this.draw;
-    const after = given.after ?? pick([0, 0, 2]);
-    const master = given.successor ?? this.someServer();
+    const after = fixed.after ?? pick([0, 0, 2]);
+    const master = fixed.successor ?? this.someServer();
     const configEpoch = this.advanceEpoch();
     // An epoch has only one winner.
     if (network.votedEpochs.includes(configEpoch)) return;

@@ -2,41 +2,44 @@
 import { type NodeId, script } from '#course';
 import * as redis from '#lab/08-redis';
 
-const { ask, crash, hold, pause, releaseAll, resume, sends, status, wait } = script;
-const { clusterOf, recovery, replaced, synchronise, upTo, PERIOD } = redis;
+const { ask, crash, heal, hold, may, pause, resume, sends, status, wait } = script;
+const { clusterOf, recovery, replaced, synchronise, withSentinels, LONG_ENOUGH, PERIOD } = redis;
 
 /** Their timers expire meanwhile and fire together, which undoes any random wait that they have begun. */
-const pauseTogether = (nodes: NodeId[]) => [...nodes.map(pause), wait(1.5 * PERIOD), ...nodes.map(resume)];
+const pauseTogether = (nodes: NodeId[]) => [nodes.map(pause), wait(1.5 * PERIOD), nodes.map(resume)];
 
 const sentinels = ['s1', 's2', 's3'];
 const flags = (node: NodeId, master: NodeId) => status(node, (it) => Object(it).failed.includes(master));
 const threeMasters = redis.shardsOf([1, 1, 1]);
 
 export const ties = [
-  recovery('B', {
+  recovery({
+    part: 'B',
     id: 'sentinels-in-step',
     title: 'three sentinels boot together, and lose their master at the same moment',
-    nodes: redis.withSentinels(3, ['a', 'b', 'c']),
+    nodes: withSentinels(3, ['a', 'b', 'c']),
     tieOrder: sentinels,
     script: [synchronise, crash('a')],
   }),
-  recovery('B', {
+  recovery({
+    part: 'B',
     id: 'sentinels-split-vote',
     title: 'two sentinels lose their master, and later pause and wake together',
-    nodes: redis.withSentinels(2, ['a', 'b', 'c']),
+    nodes: withSentinels(2, ['a', 'b', 'c']),
     tieOrder: ['s1', 's2'],
     script: [
       synchronise,
       hold({ type: 'downReply' }),
       crash('a'),
-      upTo(sends('s1', 's2', { type: 'downReply', isDown: true })),
-      upTo(sends('s2', 's1', { type: 'downReply', isDown: true })),
-      releaseAll,
+      may(sends('s1', 's2', { type: 'downReply', isDown: true }), LONG_ENOUGH),
+      may(sends('s2', 's1', { type: 'downReply', isDown: true }), LONG_ENOUGH),
+      heal('late'),
       wait(2.1),
-      ...pauseTogether(['s1', 's2']),
+      pauseTogether(['s1', 's2']),
     ],
   }),
-  recovery('C', {
+  recovery({
+    part: 'C',
     id: 'replicas-split-vote',
     title: 'two equal replicas of a dead master pause and wake together',
     nodes: clusterOf([3, 1, 1]),
@@ -44,13 +47,14 @@ export const ties = [
     script: [
       synchronise,
       crash('a1'),
-      upTo(flags('a2', 'a1')),
-      upTo(flags('a3', 'a1')),
-      ...pauseTogether(['a2', 'a3']),
+      may(flags('a2', 'a1'), LONG_ENOUGH),
+      may(flags('a3', 'a1'), LONG_ENOUGH),
+      pauseTogether(['a2', 'a3']),
       replaced('a1', 'a2', 'a3'),
     ],
   }),
-  recovery('C', {
+  recovery({
+    part: 'C',
     id: 'shards-split-vote',
     title: 'two of five masters die together, and their replicas wake from a pause at the same moment',
     nodes: clusterOf([2, 2, 1, 1, 1]),
@@ -59,14 +63,15 @@ export const ties = [
       synchronise,
       crash('a1'),
       crash('b1'),
-      upTo(flags('a2', 'a1')),
-      upTo(flags('b2', 'b1')),
-      ...pauseTogether(['a2', 'b2']),
+      may(flags('a2', 'a1'), LONG_ENOUGH),
+      may(flags('b2', 'b1'), LONG_ENOUGH),
+      pauseTogether(['a2', 'b2']),
       replaced('a1', 'a2'),
       replaced('b1', 'b2'),
     ],
   }),
-  recovery('C', {
+  recovery({
+    part: 'C',
     id: 'three-epochs-collide',
     title: 'three masters start with the same epoch, and pause and wake together',
     nodes: redis.cluster(threeMasters, { slots: redis.slotTable(threeMasters, 3, () => 0) }),
@@ -74,7 +79,8 @@ export const ties = [
     tieOrder: [],
     script: pauseTogether(threeMasters.flat()),
   }),
-  recovery('C', {
+  recovery({
+    part: 'C',
     id: 'takeovers-collide',
     title: 'two replicas of one master are told to take over at the same moment',
     nodes: clusterOf([3, 1, 1]),
@@ -83,7 +89,7 @@ export const ties = [
     script: [
       synchronise,
       crash('a1'),
-      ...pauseTogether(['a2', 'a3']),
+      pauseTogether(['a2', 'a3']),
       ask('a2', { type: 'takeover' }),
       ask('a3', { type: 'takeover' }),
     ],

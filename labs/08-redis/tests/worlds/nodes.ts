@@ -49,6 +49,27 @@ export function cluster(shards: ClusterOptions['shards'], options: Partial<Clust
     .map((it) => ({ ...it, role: 'node', options: { ...defaults, ...it.options } }));
 }
 
+/** Servers and their sentinels. By default the servers are promoted in the order of `ids`. */
+export function withSentinels(
+  count: number,
+  ids: readonly NodeId[],
+  priorities: Record<NodeId, number> = {},
+): NodePlan[] {
+  const ranked = servers(ids).map((it, i) => ({
+    ...it,
+    options: { ...it.options, priority: priorities[it.id] ?? i + 1 },
+  }));
+  return [...ranked, ...sentinels(count, ids)];
+}
+
+const SLOTS = 7;
+
+/** Shards of these sizes, with seven slots. Of three shards, the first has the slots 0, 3 and 6. */
+export function clusterOf(sizes: readonly number[], options: Parameters<typeof cluster>[1] = {}): NodePlan[] {
+  const shards = shardsOf(sizes);
+  return cluster(shards, { slots: slotTable(shards, SLOTS), ...options });
+}
+
 export const scripted = (id: NodeId, period = PERIOD): NodePlan => ({ id, role: 'scripted', options: { period } });
 
 export const majorityOf = (count: number): number => Math.floor(count / 2) + 1;
@@ -78,6 +99,9 @@ export function slotOf(key: string, slots: number): number {
 
 /** A key in this slot, for up to eight slots. */
 export const keyIn = (slot: number, slots: number): string => keys.find((key) => slotOf(key, slots) === slot) ?? '';
+
+/** A key in this slot of `clusterOf`. */
+export const keyOf = (slot: number, nth = 1): string => `{${keyIn(slot, SLOTS)}}${nth}`;
 
 /** Each write has a value of its own, so a value identifies its write. */
 export const set = (id: number, key: string, client = 'client') =>

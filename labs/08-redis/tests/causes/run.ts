@@ -1,7 +1,7 @@
 /** What the likely causes of all parts ask of a failing run. A function that returns a sentence is a finding. */
 import { type FailingRun, type LikelyCause, type NodeId, type RanHandler, typed } from '#course';
 import type { Message, MessageOf, Position } from '../../messages.ts';
-import type { RedisTypes } from '../rules/roles.ts';
+import type { RedisTypes } from '../protocol.ts';
 
 export type Run = FailingRun<RedisTypes>;
 export type Ran = RanHandler<RedisTypes>;

@@ -2,8 +2,8 @@
 import { askedOnce, type SingleRequest, script } from '#course';
 import * as redis from '#lab/08-redis';
 
-const { ask, crash, hold, restart, wait } = script;
-const { copiesTo, heal, recovery, replicaOf, synchronise, write, PERIOD } = redis;
+const { ask, crash, expect, heal, hold, output, restart, wait } = script;
+const { copiesTo, recovery, replicaOf, synchronise, write, PERIOD } = redis;
 
 /** The rule's monitor notices an answer that comes only at the timeout. */
 const request: SingleRequest = {
@@ -11,18 +11,12 @@ const request: SingleRequest = {
   title: 'a WAIT',
   ask: [ask('a', redis.wait(9, 1, 8 * PERIOD)), wait(PERIOD / 4)],
   answer: [
-    {
-      kind: 'expect',
-      what: script.output('a', { id: 9 }),
-      within: 10 * PERIOD,
-      mayBeEarly: true,
-      description: 'a did not answer wait 9, even at its timeout.',
-    },
+    expect(output('a', { id: 9 }), 10 * PERIOD, 'a did not answer wait 9, even at its timeout.', { mayBeEarly: true }),
   ],
 };
 
 const nodes = [...redis.servers(['a', 'b'], { backlog: 2 }), redis.scripted('op')];
-const missesWrite = [synchronise, hold(copiesTo('b')), ...write('a', 1, 'x')];
+const missesWrite = [synchronise, hold(copiesTo('b')), write('a', 1, 'x')];
 
 const waits = askedOnce(
   [request],
@@ -31,21 +25,23 @@ const waits = askedOnce(
       id: 'resync',
       title: 'the replica has missed a write that is still in the backlog',
       stall: missesWrite,
-      change: heal,
+      change: heal(),
     },
     {
       id: 'restart',
       title: 'the replica restarts, and needs a snapshot',
-      stall: [...missesWrite, ...write('a', 2, 'y'), ...write('a', 3, 'z'), crash('b')],
-      change: [...heal, restart('b')],
+      stall: [missesWrite, write('a', 2, 'y'), write('a', 3, 'z'), crash('b')],
+      change: [heal(), restart('b')],
     },
     {
       id: 'failover',
       title: 'the master and its replica swap roles',
       stall: missesWrite,
-      change: [ask('op', replicaOf('b', null)), ask('op', replicaOf('a', 'b')), wait(PERIOD / 4), ...heal],
+      change: [ask('op', replicaOf('b', null)), ask('op', replicaOf('a', 'b')), wait(PERIOD / 4), heal()],
     },
   ],
 );
 
-export const askedOnceScenarios = waits.map((test) => recovery('A', { ...test, nodes, ownRule: 'wait-answered' }));
+export const askedOnceScenarios = waits.map((test) =>
+  recovery({ ...test, part: 'A', nodes, ownRule: 'wait-answered' }),
+);

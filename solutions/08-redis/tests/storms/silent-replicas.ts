@@ -1,8 +1,8 @@
 /** Part D's storm with a replica that gets no writes and reports nothing for a long time, but sends heartbeats. */
-import type { MessageFilter, Storm } from '#course';
+import { filters, type Storm } from '#course';
 import * as redis from '#lab/08-redis';
 
-const moves = redis.stormOf('D', 'silent-replicas', 6);
+const moves = redis.stormOf({ part: 'D', id: 'silent-replicas', seeds: 6 });
 
 export const silentReplicas: Storm = {
   ...moves,
@@ -13,9 +13,9 @@ export const silentReplicas: Storm = {
     const replica = draw.pick(['a2', 'b2'], 'silent replica');
     // The move starts about a third of the way to `healAt`, and the time that is left is longer than any `maxLag`.
     const window = [draw.between(0.3, 0.45, 'silence') * healAt, healAt] as const;
-    const silence: MessageFilter[] = [
-      { ...redis.copiesTo(replica), window, then: { kind: 'drop' } },
-      { from: replica, type: ['ack', 'psync'], window, then: { kind: 'drop' } },
+    const silence = [
+      filters.drop({ ...redis.copiesTo(replica), window }),
+      filters.drop({ from: replica, type: ['ack', 'psync'], window }),
     ];
     return {
       ...world,

@@ -1,11 +1,11 @@
 /** Part D's storm: an operator moves slots between the first two shards, while clients work and masters die. */
-import type { Draw, Fault, MessageFilter, NodeId, PlannedWorld, WorkloadRequest } from '#course';
-import { crashOf, drawFaults, drawOldMessages, drawTwoDisturbances, times, typed } from '#course';
+import type { Draw, Fault, NodeId, PlannedWorld, WorkloadRequest } from '#course';
+import { crashOf, drawFaults, drawOldMessages, drawTwoDisturbances, filters, times, typed } from '#course';
 import type { CommandOf, Mark, Owner } from '../../messages.ts';
-import { moveUnfinished, ownerMissing } from './convergence.ts';
+import type { ClusterTypes } from '../protocol.ts';
+import { moveUnfinished, ownerMissing } from '../rules/convergence.ts';
+import { drawOptions, endsWithout, networkOf, withClocks } from './generators.ts';
 import * as redis from './nodes.ts';
-import type { ClusterTypes } from './protocol.ts';
-import { drawOptions, endsWithout, networkOf, withClocks } from './worlds.ts';
 
 const replication = ['stream', 'partialResync', 'fullResync'];
 const moving = ['restore', 'restored', 'handOver'];
@@ -68,17 +68,17 @@ export function movingWorld(draw: Draw): PlannedWorld {
     duplication: { only: { type: moving }, probability: 0.5, maxDelay: 10 },
     reordering: { only, probability: [0.2, 0.8], maxDelay: pick([0.3, 2]), shareOfRuns: 0.5 },
   } as const;
-  // A replica gets stuck before one kind of step, which holds the move there. If it is the third node of its shard, it
+  // A replica gets stuck before one kind of entry, which holds the move there. If it is the third node of its shard, it
   // stays stuck until after the failover.
   const laggards = shards.flatMap((nodes) => nodes[hasThirdNode ? 2 : 1] ?? []);
-  const lags = laggards.map((to): MessageFilter => {
+  const lags = laggards.map((to) => {
     // The source deletes a key that moves, and the target sets it.
-    const keyStep = to.startsWith('a') ? 'delete' : 'set';
-    const where = carries(pick(['mark', keyStep, keyStep]), slots.length);
+    const keyEntry = to.startsWith('a') ? 'delete' : 'set';
+    const where = carries(pick(['mark', keyEntry, keyEntry]), slots.length);
     const end = start + (hasThirdNode ? LENGTH : pick([0, 0, 1.5, 4]));
-    return { to, type: replication, where, window: [start * period, end * period], then: { kind: 'drop' } };
+    return filters.drop({ to, type: replication, where, window: [start * period, end * period] });
   });
-  const filters = [...lags, ...drawFaults(draw, profile, { nodes: shards.flat(), before: 1 }).filters];
+  const losses = [...lags, ...drawFaults(draw, profile, { nodes: shards.flat(), before: 1 }).filters];
 
   const up = shards.flat().filter((id) => !dead.includes(id));
   const moves = movingSlots.map((slot) => [slot, shards[shardsOfMove(slot).target] ?? []] as const);
@@ -86,7 +86,7 @@ export function movingWorld(draw: Draw): PlannedWorld {
     plan: {
       nodes: withClocks(draw, redis.cluster(shards, { ...cluster, slots, backlog: pick([1, 20]) })),
       faults,
-      network: networkOf(period, filters),
+      network: networkOf(period, losses),
       healAt: (start + LENGTH) * period,
       up,
       until: 160 * period,
@@ -108,7 +108,7 @@ export function disturbedMove(draw: Draw): PlannedWorld {
   const shards = redis.shardsOf(dead.includes('a1') && dead.includes('b1') ? [2, 2, 1, 1, 1] : [2, 2, 1]);
   const slots = redis.slotTable(shards, shards.length + 2);
   const start = 6;
-  const { faults, filters } = drawTwoDisturbances(draw, {
+  const disturbances = drawTwoDisturbances(draw, {
     start: start * period,
     delay,
     // Two for each mark, six for each of four keys, and two for the hand-over.
@@ -131,8 +131,8 @@ export function disturbedMove(draw: Draw): PlannedWorld {
   return {
     plan: {
       nodes: redis.cluster(shards, { slots }),
-      faults,
-      network: { delay, filters: [...filters, old].map((filter) => ({ ...filter, type })) },
+      faults: disturbances.faults,
+      network: { delay, filters: [...disturbances.filters, old].map((filter) => ({ ...filter, type })) },
       healAt,
       up,
       until: 160 * period,

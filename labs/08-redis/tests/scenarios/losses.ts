@@ -1,14 +1,14 @@
 /** Each way in which a correct program loses an acknowledged write. The report draws them, but not as failures. */
 import { type Fault, type NodePlan, type Ref, typed, unscored, Violation } from '#course';
-import type { Command } from '../messages.ts';
-import * as redis from './index.ts';
+import type { Command } from '../../messages.ts';
+import * as redis from '../index.ts';
 
 const { PERIOD } = redis;
 
 /** Command 1 writes x, and 2 waits for it. Redis does not keep this rule. */
 const durable = (cause: string) =>
   typed<redis.ServerTypes>().property<{ ref: Ref; said: string }>({
-    ...redis.about('losses', 'result', { id: 'durable', rule: 'No acknowledged write is lost.', cause }),
+    ...redis.statement('losses', 'result', { id: 'durable', rule: 'No acknowledged write is lost.', cause }),
     kind: 'sometimes',
     reached: () => true,
     initial: () => ({ ref: 0, said: '' }),
@@ -33,13 +33,13 @@ interface Interval {
   readonly until?: number;
 }
 
-const crash = (node: string, { at, until = AFTER_THE_END }: Interval): Fault => ({
+const outage = (node: string, { at, until = AFTER_THE_END }: Interval): Fault => ({
   kind: 'crash',
   node,
   at: at * PERIOD,
   restartAfter: (until - at) * PERIOD,
 });
-const cut = (one: string, others: string[], { at, until = AFTER_THE_END }: Interval): Fault => ({
+const partition = (one: string, others: string[], { at, until = AFTER_THE_END }: Interval): Fault => ({
   kind: 'partition',
   at: at * PERIOD,
   for: (until - at) * PERIOD,
@@ -82,14 +82,14 @@ export const losses = [
     title: 'the master dies before a write reaches its replica',
     why: 'The master replies before it replicates. A Raft leader would not have replied yet.',
     nodes: monitored('a', 'b'),
-    events: [cut('a', ['b'], { at: 3 }), write('a', 3.1), crash('a', { at: 3.2 }), read('b', 14)],
+    events: [partition('a', ['b'], { at: 3 }), write('a', 3.1), outage('a', { at: 3.2 }), read('b', 14)],
   }),
   loss({
     id: 'lost-split-brain',
     title: 'a master gets a write long after it was cut off',
     why: 'A master needs no consent to accept a write, and histories are never merged: the last failover wins.',
     nodes: monitored('a', 'b'),
-    events: [cut('a', ['b', 's1'], { at: 3, until: 13 }), write('a', 12), read('a', 23)],
+    events: [partition('a', ['b', 's1'], { at: 3, until: 13 }), write('a', 12), read('a', 23)],
   }),
   loss({
     id: 'lost-confirmed',
@@ -97,10 +97,10 @@ export const losses = [
     why: 'The write was on two servers of three, but a sentinel promotes the best replica that answers.',
     nodes: monitored('a', 'b', 'c'),
     events: [
-      cut('a', ['c'], { at: 3 }),
-      cut('b', ['s1'], { at: 3, until: 19 }),
+      partition('a', ['c'], { at: 3 }),
+      partition('b', ['s1'], { at: 3, until: 19 }),
       ...confirmed('a', 8),
-      crash('a', { at: 9 }),
+      outage('a', { at: 9 }),
       read('b', 29),
     ],
   }),
@@ -109,14 +109,14 @@ export const losses = [
     title: 'the master crashes, and restarts at once',
     why: 'There was no failover, and a replica copies its master, however little the master has.',
     nodes: monitored('a', 'b'),
-    events: [...confirmed('a', 3), crash('a', { at: 4, until: 4.1 }), read('b', 8)],
+    events: [...confirmed('a', 3), outage('a', { at: 4, until: 4.1 }), read('b', 8)],
   }),
   loss({
     id: 'lost-empty-replica',
     title: 'the master dies, and its only replica restarts',
     why: 'WAIT counts copies in memory, and a sentinel does not mind promoting an empty replica.',
     nodes: monitored('a', 'b'),
-    events: [...confirmed('a', 3), crash('a', { at: 4 }), crash('b', { at: 4.5, until: 5 }), read('b', 15)],
+    events: [...confirmed('a', 3), outage('a', { at: 4 }), outage('b', { at: 4.5, until: 5 }), read('b', 15)],
   }),
   loss({
     id: 'lost-other-history',
@@ -124,12 +124,12 @@ export const losses = [
     why: "A sentinel compares offsets, even from different histories. Raft's voters compare terms first.",
     nodes: monitored('a', 'b', 'c'),
     events: [
-      cut('a', ['b', 'c', 's1'], { at: 6, until: 27 }),
-      cut('c', ['s1'], { at: 0.5, until: 15 }),
+      partition('a', ['b', 'c', 's1'], { at: 6, until: 27 }),
+      partition('c', ['s1'], { at: 0.5, until: 15 }),
       at(7, 'a', redis.set(4, 'y')),
       at(8, 'a', redis.set(5, 'y')),
       ...confirmed('b', 24),
-      crash('b', { at: 27 }),
+      outage('b', { at: 27 }),
       read('c', 42),
     ],
   }),
@@ -138,6 +138,6 @@ export const losses = [
     title: 'a master gets a write just after it was cut off',
     why: 'A master stops only after the node timeout. That bounds the loss, but does not prevent it.',
     nodes: redis.cluster(redis.shardsOf([2, 1, 1])),
-    events: [cut('a1', ['a2', 'b1', 'c1'], { at: 7 }), write('a1', 7.5), read('a2', 23)],
+    events: [partition('a1', ['a2', 'b1', 'c1'], { at: 7 }), write('a1', 7.5), read('a2', 23)],
   }),
 ];
