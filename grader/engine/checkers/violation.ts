@@ -35,8 +35,10 @@ export interface Evidence {
   readonly facts: readonly [Ref] | readonly [Ref, Ref];
   /** Default, unless something is `absent`: the last of `facts`, if that is an effect. */
   readonly subject?: Subject | undefined;
-  /** What the handler of the last of `facts` should have done. If it could also have come later, see `Overdue`. */
+  /** What should have happened by now. If it could also have come later, see `Overdue`. */
   readonly absent?: Absence | undefined;
+  /** The first and the last handler in which it could have happened. Default: the handler of the last of `facts`. */
+  readonly due?: readonly [from: Ref, to: Ref] | undefined;
   /** The nodes to blame. Default: the node of the subject, or else that of the last of `facts`. */
   readonly nodes?: readonly NodeId[] | undefined;
   /** Other effects that decide the matter, such as a lazy write before a vote. */
@@ -77,9 +79,11 @@ export class Violation {
 export class Overdue extends Violation {
   readonly awaited: Awaited;
 
-  constructor(awaited: Awaited, description: Description) {
+  /** `subject`: for a node that should have stopped doing something, the effect in which it does so once more. */
+  constructor({ subject, ...awaited }: Awaited & Pick<Evidence, 'subject'>, description: Description) {
     const since = typeof awaited.since === 'number' ? awaited.since : 0;
-    super({ facts: [since, awaited.until ?? since], absent: awaited.absent, nodes: awaited.nodes }, description);
+    const { until = since, absent, nodes } = awaited;
+    super({ facts: [since, until], subject, absent, nodes }, description);
     this.awaited = awaited;
   }
 }

@@ -30,12 +30,13 @@ export function locateViolation(
   const lastEvent = events.find(({ n }) => n === eventOf(last));
   const blamed: NodeId | undefined = subject?.node ?? (lastEvent && 'node' in lastEvent ? lastEvent.node : undefined);
   const refs = [...facts, ...(evidence.effects ?? []), ...(subject ? [subject.ref] : [])];
+  const [from, to] = evidence.due ?? [last, last];
   return asJson({
     rule,
     nodes: evidence.nodes ?? (blamed === undefined ? [] : [blamed]),
     effects: [...new Set(refs)].filter((ref) => effectAt(ref, events) !== undefined).sort((a, b) => a - b),
     subject,
-    absent: absent && { ...absent, due: due ?? { from: eventOf(last), to: eventOf(last) } },
+    absent: absent && { ...absent, due: due ?? { from: eventOf(from), to: eventOf(to) } },
   });
 }
 
