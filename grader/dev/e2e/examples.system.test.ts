@@ -1,6 +1,6 @@
 /** Runs the examples for teachers in a course folder. */
 import { spawnSync } from 'node:child_process';
-import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { followGuide, linkKit, lockstepIn } from '#dev/course-folder';
@@ -20,6 +20,18 @@ function newCourse(): string {
   return root;
 }
 
+/** With our chapters, the compiler would check all of our labs too. */
+function courseWithoutChapters(): string {
+  const root = newCourse();
+  writeFileSync(join(root, 'course.yaml'), 'results: results\nlabs:\n  - lab: 00\n    weight: 1\n');
+  return root;
+}
+
+function typeCheck(root: string, ...flags: string[]) {
+  const tsc = join(kitRoot, 'node_modules/typescript/bin/tsc');
+  return spawnSync(process.execPath, [tsc, ...flags], { cwd: root, encoding: 'utf8' });
+}
+
 test("the guide's course has a site, and its ABD lab passes the check", { timeout: 600_000 }, async () => {
   const root = newCourse();
   followGuide(root);
@@ -33,35 +45,33 @@ test('the plan for 70 hours has the figures of a lab that it does not assign', {
   expect(await lockstepIn(root, 'lectures check 03')).toMatch(succeeds);
 });
 
-/** What the passages of the author's guide take for granted. */
+/** What the passages of the reference take for granted. */
 const surroundings = `
-import { type Draw, drawFaults, type Fault, type FaultProfile, Overdue, type Protocol } from '#course';
-import { roleOf, testsOf, Type, typed, type TypesOf } from '#course';
+import { causeOf, type Draw, drawFaults, type FailingRun, type Fault, type FaultProfile } from '#course';
+import { type LikelyCauses, Overdue, type Protocol, roleOf, testsOf, Type, typed, type TypesOf } from '#course';
+import { Violation, violationKind } from '#course';
 import { properties, protocol as ring } from '#lab/20-name';
 import { Message, type Options } from '../messages.ts';
-const [node, id, asked] = ['p1', 'q1', { ref: 'start' }] as const;
+const [node, id, n, ref, asked, promised] = ['p1', 'q1', 4, 2, { ref: 1 }, { n: 5, ref: 1 }] as const;
 type Sent = { type: 'clone' } | { type: 'refused' };
 const { liberty, whereMessage } = typed<Omit<TypesOf<typeof ring>, 'message'> & { message: Sent }>();
-const { cause } = typed<Omit<TypesOf<typeof ring>, 'message'> & { message: { type: 'vote'; granted: boolean } }>();
+type Run = FailingRun<Omit<TypesOf<typeof ring>, 'message'> & { message: { type: 'vote'; granted: boolean } }>;
 const ofInteroperable = properties[0]!;
 `;
 
-test("the code in the author's guide compiles and runs in a new lab", { timeout: 600_000 }, async () => {
-  const root = newCourse();
-  // Without our chapters, or the compiler would check all of our labs too.
-  writeFileSync(join(root, 'course.yaml'), 'results: results\nlabs:\n  - lab: 00\n    weight: 1\n');
+test("the code in the reference compiles and runs in a new lab", { timeout: 600_000 }, async () => {
+  const root = courseWithoutChapters();
   expect(await lockstepIn(root, 'new 20-name')).toMatch(succeeds);
-  const examples = examplesIn('grader/docs/writing-a-lab.md', 'ts');
+  const examples = examplesIn('grader/docs/lab-reference.md', 'ts');
   // `init.test.ts` checks that those about registers are quoted from the ABD lab.
-  const [protocol, cause, overdue, world, trigger, hidden = '', liberty, picture = '', ...untested] = examples.filter(
+  const [protocol, violation, overdue, cause, world, trigger, hidden = '', liberty, picture = '', ...untested] = examples.filter(
     (code) => !/register/i.test(code),
   );
   expect(untested).toEqual([]);
 
   const tests = 'labs/20-name/tests';
-  const rule = `const rule: Pick<(typeof properties)[0], 'cause'> = { ${cause} };`;
   const passages = new Map(
-    [protocol, rule, overdue, world, trigger, liberty].map((code, i) => [
+    [protocol, violation, overdue, cause, world, trigger, liberty].map((code, i) => [
       `${tests}/passage-${i}.ts`,
       surroundings + code,
     ]),
@@ -72,14 +82,32 @@ test("the code in the author's guide compiles and runs in a new lab", { timeout:
     new Map([
       ...passages,
       [`${tests}/public.suite.ts`, `${suite}export { properties, protocol, world };`],
-      [`${tests}/rules/index.ts`, "export * from '../public.suite.ts';"],
+      [`${tests}/index.ts`, "export * from '../public.suite.ts';"],
       [`${tests}/picture.ts`, picture],
       ['solutions/20-name/tests/index.ts', hidden],
     ]),
   );
-  const tsc = [join(kitRoot, 'node_modules/typescript/bin/tsc'), '--noUnusedLocals', 'false'];
-  expect(spawnSync(process.execPath, tsc, { cwd: root, encoding: 'utf8' })).toMatchObject({ status: 0, stdout: '' });
+  expect(typeCheck(root, '--noUnusedLocals', 'false')).toMatchObject({ status: 0, stdout: '' });
   await importFromCourse([...passages.keys()], root);
   expect(await lockstepIn(root, 'grade 20 --solution --test more-rings --seeds 3')).toMatch(succeeds);
   expect(await lockstepIn(root, 'grade 20 --variant passes-all --test four-nodes')).toMatch(/^exit 1\n/);
+});
+
+test('the tutorial makes a lab that compiles and passes the check', { timeout: 600_000 }, async () => {
+  const root = courseWithoutChapters();
+  const tutorial = readFileSync(join(kitRoot, 'grader/docs/writing-a-lab.md'), 'utf8');
+  const commands = examplesIn('grader/docs/writing-a-lab.md', 'sh').map((it) => it.trim().replace('npx lockstep ', ''));
+  const [create = '', gradeSolution = '', check = '', gradeVariant = '', ...untested] = commands;
+  expect(untested).toEqual([]);
+  expect(await lockstepIn(root, create)).toMatch(succeeds);
+  for (const top of ['labs', 'solutions']) rmSync(join(root, top, '20-stop-and-wait/election.ts'));
+
+  // Each file follows its path and a colon.
+  const blocks = [...tutorial.matchAll(/`((?:labs|solutions)\/\S+)`:\n\n```\w+\n(.*?)^```$/gms)];
+  expect(blocks.length + commands.length).toBe(tutorial.match(/^```\w/gm)?.length);
+  writeFiles(root, new Map(blocks.map(([, path = '', text = '']) => [path, text])));
+  expect(typeCheck(root)).toMatchObject({ status: 0, stdout: '' });
+  expect(await lockstepIn(root, gradeSolution)).toMatch(succeeds);
+  expect(await lockstepIn(root, check)).toMatch(/^exit 0\n.*Caught: 3 variants/s);
+  expect(await lockstepIn(root, gradeVariant)).toMatch(/^exit 1\n.*moves on to the next string too early/s);
 });

@@ -98,7 +98,7 @@ test('the guide to the notes has a chapter, with facts and dates, that can be pu
 });
 
 test("the author's guide shows a real variant and a valid duty", () => {
-  const guide = 'grader/docs/writing-a-lab.md';
+  const guide = 'grader/docs/lab-reference.md';
   const variants = read('grader/teacher/course/example/solutions/ring-election/evidence/variants.diff');
   for (const variant of examplesIn(guide, 'diff')) expect(variants).toContain(variant);
   for (const field of examplesIn(guide, 'json'))

@@ -84,6 +84,10 @@ const figures: Record<string, Record<string, number>> = {
     ' # are also in Chinese': translated.length,
   },
   'grader/docs/writing-a-lab.md': {
+    'least # messages': constant('teacher/check/check-correct', 'deliveries'),
+    'have # faults': constant('teacher/check/check-correct', 'faults'),
+  },
+  'grader/docs/lab-reference.md': {
     'worth # points in all': constant('teacher/check/check-points', 'costsAndConventions'),
     'in # % of the runs': constant('grading/course/fault-profile', 'shareOfRuns') * 100,
     'of # deliveries': constant('teacher/check/check-correct', 'deliveries'),

@@ -1,6 +1,6 @@
 /**
  * Reads a lab's lesson, its README.md, which is the one source for the page, the terminal and a reader of the Markdown.
- * `docs/writing-a-lab.md` describes the format. Every text here is Markdown.
+ * `docs/lab-reference.md` describes the format. Every text here is Markdown.
  */
 
 /** `page`: has only the published site. `terminal`: has a copy of the course, and so can run commands. */

@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest';
+import type { Json } from '#contract';
 import type { HandlerEvent, TraceEffect } from '../../engine/trace/events.ts';
 import { refOf } from '../../engine/trace/events.ts';
 import type { Counterexample } from '../../grading/judge/report.ts';
+import type { ExpectedValue, ViolationData } from '../../engine/trace/violation-data.ts';
 import { withoutRun } from '../../grading/judge/runs/counterexample.ts';
 import { untruthsIn } from './report-invariants.ts';
 
@@ -34,7 +36,34 @@ const sound: Counterexample = {
 
 test('a sound run has no problems', () => expect(untruthsIn(sound)).toEqual([]));
 
+const about = (subject: Partial<NonNullable<ViolationData['subject']>>, nodes = ['a']): Partial<Counterexample> => ({
+  violation: {
+    rule: 'a-rule',
+    nodes,
+    effects: [],
+    subject: { kind: 'send', node: 'a', ref: refOf(0, 1), path: ['n'], ...subject },
+  },
+});
+
+test.each<[ExpectedValue<Json>, Json, Json]>([
+  [{ is: [1] }, [1], [2]],
+  [{ is: null }, null, 0],
+  [{ isNot: 1 }, 2, 1],
+  [{ oneOf: [1, 2] }, 2, 3],
+  [{ atLeast: 2 }, 2, 1],
+  [{ atMost: 2 }, 2, 3],
+  [{ above: 2 }, 3, 2],
+  [{ below: 2 }, 1, 2],
+  [{ atLeast: 1, atMost: 3 }, 2, 4],
+])('a violation that expects %j cannot be about %j, but about %j', (expected, right, wrong) => {
+  expect(untruthsIn({ ...sound, ...about({ value: right, expected }) }).join()).toContain('is as expected');
+  expect(untruthsIn({ ...sound, ...about({ value: wrong, expected }) })).toEqual([]);
+});
+
 test.each<[string, Partial<Counterexample>]>([
+  ['is about nothing', { violation: { rule: 'a-rule', nodes: ['a'], effects: [] } }],
+  ['there is no such field', about({})],
+  ['blames b, which the test plays', about({ value: 1 }, ['b'])],
   ['and yet it arrives', { events: [asks('dropped'), answers] }],
   ['have not reached it', { events: [asks('dropped'), { ...answers, cause: { kind: 'request', request: null } }] }],
   [

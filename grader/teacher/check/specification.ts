@@ -25,7 +25,7 @@ export async function refreshedSpec(lab: string, written: string): Promise<{ tex
   const promises = (await loadDomain(lab))?.promises;
   const tables = [
     ['points', 'labs/…/lab.json', pointsTable(manifest, tests)],
-    ...(promises === undefined ? [] : [['domain', 'labs/…/tests/rules/domain.ts', domainTable(promises)]]),
+    ...(promises === undefined ? [] : [['domain', 'labs/…/tests/worlds/domain.ts', domainTable(promises)]]),
   ];
   const problems = sectionProblems(manifest, written);
   let text = written;

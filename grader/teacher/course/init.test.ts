@@ -45,7 +45,7 @@ test('the changelog has a section for this version, and the first week installs 
 });
 
 test("the author's guide quotes the ABD lab", () => {
-  const section = /^## Testing a register\n.*?^## /ms.exec(read(kitRoot, 'grader/docs/writing-a-lab.md'))?.[0] ?? '';
+  const section = /^## Testing a register\n.*?^## /ms.exec(read(kitRoot, 'grader/docs/lab-reference.md'))?.[0] ?? '';
   const suite = read(kitRoot, 'grader/teacher/course/example/labs/abd/tests/public.suite.ts');
   const unindented = (code: string) => code.replace(/^ +/gm, '');
   const passages = [...section.matchAll(/```ts\n(.*?)\n```/gs)].flatMap(([, code = '']) => code.split('\n\n'));

@@ -35,7 +35,7 @@ const greatestWins = property<{ greatest: number; told: string[] }>({
   on: {
     output({ greatest, told }, { node, value, ref }) {
       if (value !== greatest)
-        return new Violation({ facts: [ref] }, `${node} outputs ${value}, but the greatest is ${greatest}.`);
+        return new Violation({ facts: [ref], subject: { kind: 'output', expected: { is: greatest } } }, `${node} outputs ${value}, but the greatest is ${greatest}.`);
       if (told.includes(node)) return new Violation({ facts: [ref] }, `${node} outputs the winner again.`);
       return { greatest, told: [...told, node].sort() };
     },
@@ -55,14 +55,14 @@ const everybodyLearns = property({
   on: { output: (waiting, { node }) => waiting.filter((it) => it !== node) },
   missing(nodes) {
     if (nodes.length === 0) return undefined;
-    return new Overdue({ nodes, must: 'output the winner', since: 'start' }, `${nodes[0]} has output nothing.`);
+    return new Overdue({ nodes, must: 'output the winner', absent: { kind: 'output' }, since: 'start' }, `${nodes[0]} has output nothing.`);
   },
 });
 
 const { storm, modelCheck } = testsOf('A', protocol);
 const properties = [greatestWins, everybodyLearns];
 const ring = (numbers: readonly number[]) =>
-  numbers.map((number, place) => ({ id: `p${place + 1}`, role: 'election', options: { number } }));
+  numbers.map((number, index) => ({ id: `p${index + 1}`, role: 'election', options: { number } }));
 
 // The algorithm assumes reliable links and no crashes. A profile can also lose messages, crash nodes and cut links.
 const profile = {
@@ -71,7 +71,7 @@ const profile = {
 } as const;
 
 function world(draw: Draw) {
-  const nodes = ring(Array.from({ length: 50 }, (_, place) => draw.integer(1, 99, 'number', place) * 100 + place));
+  const nodes = ring(Array.from({ length: 50 }, (_, index) => draw.integer(1, 99, 'number', index) * 100 + index));
   const { faults, filters } = drawFaults(draw, profile, { nodes: nodes.map(({ id }) => id), before: 200 });
   const network = { delay: [1, 10], fifo: true, filters } as const;
   return { plan: { nodes, faults, network, healAt: 300, until: 3000 } };
