@@ -8,7 +8,14 @@ const linesOf = (label: string, shown: Partial<Counterexample>) =>
   causeLines(label, { because: 'In the long run.', counterexample: { ...withoutRun('a votes twice.'), ...shown } });
 
 test('a program has a line for the violation that is shown, for its data, and for its cause', () => {
-  const subject = { kind: 'send', node: 'a', ref: refOf(12, 1), path: ['term'], value: 3, expected: { above: 3 } } as const;
+  const subject = {
+    kind: 'send',
+    node: 'a',
+    ref: refOf(12, 1),
+    path: ['term'],
+    value: 3,
+    expected: { above: 3 },
+  } as const;
   const violation = { rule: 'one-vote', nodes: ['a'], effects: [], subject };
   expect(linesOf('variant twice', { violation, cause: 'It forgets.' })).toEqual([
     'variant twice | violation: a votes twice.',

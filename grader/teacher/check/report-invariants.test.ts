@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import type { Json } from '#contract';
 import type { HandlerEvent, TraceEffect } from '../../engine/trace/events.ts';
 import { refOf } from '../../engine/trace/events.ts';
-import type { Counterexample } from '../../grading/judge/report.ts';
 import type { ExpectedValue, ViolationData } from '../../engine/trace/violation-data.ts';
+import type { Counterexample } from '../../grading/judge/report.ts';
 import { withoutRun } from '../../grading/judge/runs/counterexample.ts';
 import { untruthsIn } from './report-invariants.ts';
 

@@ -52,12 +52,17 @@ test('it never makes up a subject or a value that the run does not have', () => 
   expect(locate({ facts: [handler], subject: { kind: 'output' } }).subject).toBeUndefined();
   expect(locate({ facts: [handler], subject: { kind: 'send', matching: { term: 3 } } }).subject).toBeUndefined();
   expect(locate({ facts: [refOf(asked, 1)], subject: { kind: 'send' } }).subject).toBeUndefined();
-  expect(locate({ facts: [handler], subject: { kind: 'send', path: ['toString'] } }).subject).not.toHaveProperty('value');
+  expect(locate({ facts: [handler], subject: { kind: 'send', path: ['toString'] } }).subject).not.toHaveProperty(
+    'value',
+  );
 });
 
 test('what is absent was due in the cited handler, or throughout a wait', () => {
   const evidence = { facts: [refOf(asked, 2)], absent: { kind: 'output', pattern: { id: 'q1' } } } as const;
-  expect(locate(evidence)).toMatchObject({ nodes: ['a'], absent: { ...evidence.absent, due: { from: asked, to: asked } } });
+  expect(locate(evidence)).toMatchObject({
+    nodes: ['a'],
+    absent: { ...evidence.absent, due: { from: asked, to: asked } },
+  });
   expect(locate(evidence).subject).toBeUndefined();
   expect(locateViolation('a-rule', evidence, run.events, { from: 1, to: 4 }).absent?.due).toEqual({ from: 1, to: 4 });
 });

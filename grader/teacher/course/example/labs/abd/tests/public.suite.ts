@@ -49,7 +49,10 @@ const answered = property<{ node: string; id: string; ref: Ref }[]>({
   missing([first]) {
     if (first === undefined) return undefined;
     const { node, id, ref } = first;
-    return new Overdue({ nodes: [node], must: `answer ${id}`, absent: { kind: 'output', pattern: { id } }, since: ref }, `${node} never answered ${id}.`);
+    return new Overdue(
+      { nodes: [node], must: `answer ${id}`, absent: { kind: 'output', pattern: { id } }, since: ref },
+      `${node} never answered ${id}.`,
+    );
   },
 });
 

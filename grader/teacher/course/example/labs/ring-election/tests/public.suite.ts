@@ -35,7 +35,10 @@ const greatestWins = property<{ greatest: number; told: string[] }>({
   on: {
     output({ greatest, told }, { node, value, ref }) {
       if (value !== greatest)
-        return new Violation({ facts: [ref], subject: { kind: 'output', expected: { is: greatest } } }, `${node} outputs ${value}, but the greatest is ${greatest}.`);
+        return new Violation(
+          { facts: [ref], subject: { kind: 'output', expected: { is: greatest } } },
+          `${node} outputs ${value}, but the greatest is ${greatest}.`,
+        );
       if (told.includes(node)) return new Violation({ facts: [ref] }, `${node} outputs the winner again.`);
       return { greatest, told: [...told, node].sort() };
     },
@@ -55,7 +58,10 @@ const everybodyLearns = property({
   on: { output: (waiting, { node }) => waiting.filter((it) => it !== node) },
   missing(nodes) {
     if (nodes.length === 0) return undefined;
-    return new Overdue({ nodes, must: 'output the winner', absent: { kind: 'output' }, since: 'start' }, `${nodes[0]} has output nothing.`);
+    return new Overdue(
+      { nodes, must: 'output the winner', absent: { kind: 'output' }, since: 'start' },
+      `${nodes[0]} has output nothing.`,
+    );
   },
 });
 
