@@ -54,7 +54,6 @@ export {
 } from './checkers/property.ts';
 export { checkStrictlySerializable } from './checkers/serializability/check.ts';
 export { type List, type ListOp, showOp, type Transaction } from './checkers/serializability/history.ts';
-export { type Drawing, Overdue, Violation } from './checkers/violation.ts';
 export { Votes } from './checkers/votes.ts';
 export { type ExploreHooks, explore, type ModelCheck } from './model-checker/explore.ts';
 export { defaults, type Goal, isCut, judgesCycles, type Prune, type WorldModel } from './model-checker/model.ts';
@@ -183,6 +182,7 @@ export {
 export { type Choice, decodeTranscript, encodeTranscript, type Transcript } from './trace/transcript.ts';
 export { explainTranscript, transcriptName } from './trace/transcript-words.ts';
 export { type Composite, type FieldChange, noFields, type Value, valueText, withChanges } from './trace/values.ts';
+export { type Drawing, Overdue, Violation } from './trace/violation.ts';
 export { Printer } from './tracer/printer.ts';
 export { snapshotOf } from './tracer/snapshot.ts';
 export { Tracer, type Tracing } from './tracer/tracer.ts';

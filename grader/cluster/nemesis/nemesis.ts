@@ -2,7 +2,7 @@
 import type { NodeId } from '#contract';
 import { type Circumstance, likelyCause } from '../../engine/checkers/likely-cause.ts';
 import type { Rule } from '../../engine/checkers/property.ts';
-import type { Drawing } from '../../engine/checkers/violation.ts';
+import type { Drawing } from '../../engine/trace/violation.ts';
 import type { Counterexample } from '../../grading/judge/report.ts';
 import type { FaultSpan } from '../../views/reports/timeline.ts';
 import type { Cluster } from '../cluster.ts';

@@ -4,9 +4,9 @@
  */
 
 import { property } from '../../engine/checkers/property.ts';
-import { Violation } from '../../engine/checkers/violation.ts';
 import type { ModelCheck } from '../../engine/model-checker/explore.ts';
 import type { WorldModel } from '../../engine/model-checker/model.ts';
+import { Violation } from '../../engine/trace/violation.ts';
 import { exploreModel, exploreReference } from '../support/model-checking/explored.ts';
 import { paxos } from '../support/models/paxos.ts';
 import { type Benchmark, fixed, median } from './timing.ts';

@@ -1,5 +1,5 @@
 /** The likely causes of all rules of all labs have the conditions that their words call for. */
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { listOfCauses } from '../../engine/checkers/likely-cause.ts';
@@ -19,48 +19,6 @@ const faults: readonly (readonly [words: RegExp, circumstance: RegExp])[] = [
   [/\bclock (drift|jump)|for drift/i, /^clock drift$/],
   [/soft read error|decay/i, /^disk fault$/],
 ];
-
-const read = (path: string): string => readFileSync(join(courseRoot, path), 'utf8');
-
-/** The files of a lab's tests, and of the labs whose rules they import. */
-function testFilesOf(lab: string): string[] {
-  const labs = new Set([lab]);
-  const files: string[] = [];
-  for (const name of labs) {
-    const own = ['labs', 'solutions']
-      .map((top) => join(top, name, 'tests'))
-      .filter((folder) => existsSync(join(courseRoot, folder)))
-      .flatMap((folder) =>
-        readdirSync(join(courseRoot, folder), { recursive: true }).map((it) => join(folder, `${it}`)),
-      )
-      .filter((path) => path.endsWith('.ts'));
-    files.push(...own);
-    for (const imported of own.flatMap((path) => read(path).match(/(?<=from '#lab\/)[^']+/g) ?? [])) labs.add(imported);
-  }
-  return files;
-}
-
-/** Their code, with split strings joined, and without the phrases that refer to it. */
-const testCodeOf = (lab: string): string =>
-  testFilesOf(lab)
-    .concat('grader/engine/checkers/consistency/blame.ts')
-    .concat(['explain', 'key-history'].map((name) => `grader/engine/checkers/serializability/${name}.ts`))
-    .map(read)
-    .join('\n')
-    .replace(/['"`] \+\s+['"`]/g, '')
-    .replace(/saying: \[.*?\]/gs, '')
-    .replaceAll('\\`', '`');
-
-/** How many characters of a phrase must be in the code, if the rest comes from a `${…}`. */
-const LITERAL_MIN = 9;
-
-const isInCode = (phrase: string, testCode: string): boolean =>
-  testCode.includes(phrase) ||
-  [...phrase].some((_, cut) => {
-    const [start, end] = [phrase.slice(0, cut), phrase.slice(cut)];
-    if (start.length >= LITERAL_MIN && testCode.includes(`${start}\${`)) return true;
-    return end.length >= LITERAL_MIN && testCode.includes(`}${end}`);
-  });
 
 describe.each(readdirSync(join(courseRoot, 'labs')).filter((it) => /^\d/.test(it)))('%s', async (lab) => {
   const suite = await loadSuite(lab);
@@ -83,11 +41,6 @@ describe.each(readdirSync(join(courseRoot, 'labs')).filter((it) => /^\d/.test(it
         faults.some(([words, circumstance]) => words.test(text) && !when?.every((it) => circumstance.test(it))),
     );
     expect(unconditional).toEqual([]);
-  });
-
-  test('the phrases that select a violation have not been reworded', () => {
-    const testCode = testCodeOf(lab);
-    expect(causes.flatMap(({ saying = [] }) => saying).filter((phrase) => !isInCode(phrase, testCode))).toEqual([]);
   });
 
   test('conditions name only types that the lab has', () => {

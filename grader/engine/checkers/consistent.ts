@@ -5,6 +5,7 @@
 import type { Json } from '#contract';
 import type { Ref } from '../trace/events.ts';
 import type { Facts } from '../trace/facts.ts';
+import { Violation } from '../trace/violation.ts';
 import { violationKind } from '../trace/violation-data.ts';
 import { checkLinearizable, checkSequential } from './consistency/check.ts';
 import { drawingOf } from './consistency/drawing.ts';
@@ -19,7 +20,6 @@ import {
 import type { AnyModel, Model } from './consistency/model.ts';
 import { checkSessions, type Guarantee } from './consistency/sessions.ts';
 import { type Property, property, type RanOut, type Rule } from './property.ts';
-import { Violation } from './violation.ts';
 
 /** How a suite reads operations out of a run, and when they are judged. */
 export interface Operations<S, I> extends Rule {

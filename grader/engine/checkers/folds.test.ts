@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { micros } from '../base/time.ts';
+import { Violation } from '../trace/violation.ts';
 import { Folds } from './folds.ts';
 import { inherited, keptRules } from './inherited.ts';
 import { type AnyProperty, contextOf, property } from './property.ts';
-import { Violation } from './violation.ts';
 
 const about = { source: '', cause: '', lecture: '' };
 

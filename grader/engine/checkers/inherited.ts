@@ -2,8 +2,9 @@
  * A program that is extended must still obey its earlier rules. Those of one class count as one rule, and the report
  * names the one that was violated.
  */
+
+import { Violation } from '../trace/violation.ts';
 import { type AnyProperty, type Inherited, property, type Rule } from './property.ts';
-import { Violation } from './violation.ts';
 
 /** One rule for the earlier safety rules, one for the liveness rules, and one for all the others. */
 export type KeptRules = { readonly [group in 'safety' | 'liveness' | 'conventions']: Rule };

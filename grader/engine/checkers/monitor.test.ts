@@ -2,11 +2,11 @@ import { expect, test } from 'vitest';
 import { toMicros } from '../base/time.ts';
 import { refOf } from '../trace/events.ts';
 import type { JsonTypes } from '../trace/facts.ts';
+import { Violation } from '../trace/violation.ts';
 import { Folds } from './folds.ts';
 import { type Handler, monitored } from './monitor.ts';
 import { NodeMonitor } from './node-monitor.ts';
 import { contextOf } from './property.ts';
-import { Violation } from './violation.ts';
 
 const about = { class: 'safety', rule: '', source: '', cause: '', goal: '' } as const;
 const at = (ms: number, node = 'a') => ({ ref: ms, at: toMicros(ms), node });

@@ -5,8 +5,8 @@
  */
 import type { NodeId } from '#contract';
 import type { FactKind, Facts, JsonTypes, ProtocolTypes } from '../trace/facts.ts';
+import type { Overdue, Violation } from '../trace/violation.ts';
 import type { AnyProperty, PropertyContext, Rule } from './property.ts';
-import type { Overdue, Violation } from './violation.ts';
 
 /** What started a handler, and what it did. A timer or a boot has neither a request nor a message. */
 export interface Handler<T extends ProtocolTypes = JsonTypes> {

@@ -6,9 +6,9 @@ import type { NodeId } from '#contract';
 import { type Millis, millis, type OrPlain, showMs, toMillis } from '../base/time.ts';
 import { eventOf, type Ref, refOf } from '../trace/events.ts';
 import type { Facts, ProtocolTypes } from '../trace/facts.ts';
+import { Overdue, Violation } from '../trace/violation.ts';
 import type { Findings, Handler, Monitor } from './monitor.ts';
 import type { PropertyContext } from './property.ts';
-import { Overdue, Violation } from './violation.ts';
 
 /** The margin for comparing times, because timers and clocks round to microseconds. */
 export const ROUNDING = 0.01;

@@ -1,6 +1,7 @@
 /** Which part of a run a property must see before it has been judged. */
+
+import { Violation } from '../trace/violation.ts';
 import { type AnyProperty, foundAtEnd, type RanOut } from './property.ts';
-import { Violation } from './violation.ts';
 
 /** Whether the property says nothing about a run that is cut short, even if none of the run's facts has violated it. */
 export const needsWholeRun = (property: AnyProperty): boolean =>

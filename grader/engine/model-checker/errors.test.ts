@@ -7,7 +7,7 @@ import * as small from '#dev/model-checking/small-models';
 import { counter } from '#dev/model-checking/small-worlds';
 import { modelProgram } from '#dev/models/program';
 import { property } from '../checkers/property.ts';
-import { Violation } from '../checkers/violation.ts';
+import { Violation } from '../trace/violation.ts';
 import type { ModelCheck } from './explore.ts';
 import { modelErrors, type WorldModel } from './model.ts';
 import { LocalStates } from './nodes/local-states.ts';

@@ -7,7 +7,7 @@ import type { SmallProgram } from '#dev/model-checking/small-worlds';
 import { type RegisterInput, register } from '../checkers/consistency/models.ts';
 import { linearizable } from '../checkers/consistent.ts';
 import { type AnyProperty, property } from '../checkers/property.ts';
-import { Violation } from '../checkers/violation.ts';
+import { Violation } from '../trace/violation.ts';
 import { modelErrors, type WorldModel } from './model.ts';
 
 /** Both searches agree on the rules that can be violated. */

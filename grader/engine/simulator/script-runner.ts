@@ -1,16 +1,16 @@
 /**
- * Executes a script while the world runs. An instruction that waits for a fact looks back to the last action, so that the order
- * of two effects of one handler does not matter.
+ * Executes a script while the world runs. An instruction that waits for a fact looks back to the last action, so that
+ * the order of two effects of one handler does not matter.
  */
 import type { Json } from '#contract';
 import { checkedBoolean } from '../base/results.ts';
 import { toMicros } from '../base/time.ts';
-import { Overdue, type Subject, Violation } from '../checkers/violation.ts';
 import type { Awaited, Watched } from '../trace/awaited.ts';
 import { type Ref, refOf } from '../trace/events.ts';
 import type { Facts } from '../trace/facts.ts';
 import { isRecord, short, status, typeOf } from '../trace/short.ts';
 import { listOf } from '../trace/text.ts';
+import { Overdue, type Subject, Violation } from '../trace/violation.ts';
 import { followedBy, sentenceOf } from '../trace/violation-data.ts';
 import { release } from './apply-effect.ts';
 import { crash, restart } from './crashes.ts';
@@ -86,8 +86,8 @@ export class ScriptRunner implements Director {
   }
 
   /**
-   * A request that arrives while an instruction is already waiting is unrelated to that instruction, unless nothing has happened yet
-   * and the instruction does not watch some other node.
+   * A request that arrives while an instruction is already waiting is unrelated to that instruction, unless nothing has
+   * happened yet and the instruction does not watch some other node.
    */
   requested(node: string): void {
     this.lastRequests.set(node, refOf(this.world.event, 0));
@@ -294,8 +294,8 @@ export class ScriptRunner implements Director {
 }
 
 /**
- * A predicate cannot be put into words, and `fields` may be only a part of it. So the instruction's sentence has to say what
- * "the expected" means.
+ * A predicate cannot be put into words, and `fields` may be only a part of it. So the instruction's sentence has to say
+ * what "the expected" means.
  */
 function awaitedBy(what: Watch, since: Awaited['since'], watched: Watched): Awaited {
   switch (what.kind) {

@@ -1,6 +1,6 @@
 /**
- * A script: the schedule of a scenario, as a list of instructions. It names messages by link, type, predicate and nth, and
- * waits up to a bound in virtual time. `ScriptRunner` executes it.
+ * A script: the schedule of a scenario, as a list of instructions. It names messages by link, type, predicate and nth,
+ * and waits up to a bound in virtual time. `ScriptRunner` executes it.
  */
 import type { Json, NodeId } from '#contract';
 import type { Description } from '../trace/violation-data.ts';

@@ -8,8 +8,8 @@ import { backendOf } from '../../grading/course/make-world.ts';
 import type { Scenario } from '../../grading/course/suite.ts';
 import { judgeRun } from '../../grading/judge/runs/judge-run.ts';
 import { property } from '../checkers/property.ts';
-import { Violation } from '../checkers/violation.ts';
 import type { WorldModel } from '../model-checker/model.ts';
+import { Violation } from '../trace/violation.ts';
 import type { Fault, Workload } from './plan.ts';
 
 /** Starts a piece of work at its first boot, and another 5 ms later. */

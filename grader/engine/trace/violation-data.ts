@@ -1,4 +1,4 @@
-/** What a violation is about, as likely causes, pictures and reports get it. Rules state it in `checkers/violation.ts`. */
+/** What a violation is about, as likely causes, pictures and reports get it. Rules state it in `violation.ts`. */
 import type { Json, NodeId } from '#contract';
 import type { Ref, TraceEffect } from './events.ts';
 

@@ -1,11 +1,11 @@
 /** Makes our peers forgo liberties, and watches whether a program's own nodes take one. */
 import type { Json, NodeId } from '#contract';
 import { type AnyProperty, property } from '../../engine/checkers/property.ts';
-import { Violation } from '../../engine/checkers/violation.ts';
 import type { Prune } from '../../engine/model-checker/model.ts';
 import type { NodePlan, WorldPlan } from '../../engine/simulator/plan.ts';
 import type { Interceptor, Send } from '../../engine/simulator/world-state.ts';
 import type { Choice } from '../../engine/trace/transcript.ts';
+import { Violation } from '../../engine/trace/violation.ts';
 import type { Liberty } from './liberty.ts';
 import { referenceName } from './manifest.ts';
 import type { Protocol, Test } from './suite.ts';

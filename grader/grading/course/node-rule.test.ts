@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { type AnyProperty, contextOf } from '../../engine/checkers/property.ts';
-import { Violation } from '../../engine/checkers/violation.ts';
 import type { FactKind } from '../../engine/trace/facts.ts';
+import { Violation } from '../../engine/trace/violation.ts';
 import { nodeRule, type Tracker } from './node-rule.ts';
 
 const rule = { id: 'r', class: 'safety', rule: 'A rule.', source: 'here', cause: 'A cause.', goal: 'a goal' } as const;

@@ -1,8 +1,8 @@
 /** Invariants that judge each node by what that node has seen and done. */
 import type { NodeId } from '#contract';
 import { type AnyProperty, type PropertyContext, property, type Rule } from '../../engine/checkers/property.ts';
-import type { Violation } from '../../engine/checkers/violation.ts';
 import type { FactKind, Facts, JsonTypes, ProtocolTypes } from '../../engine/trace/facts.ts';
+import type { Violation } from '../../engine/trace/violation.ts';
 
 /** A violation, or true if the fact reaches the rule's goal. */
 // biome-ignore lint/suspicious/noConfusingVoidType: a function that only takes notes returns nothing

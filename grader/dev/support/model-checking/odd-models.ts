@@ -1,8 +1,8 @@
 /** More tiny programs: messages to oneself, timers with several durations, and programs that cannot be explored. */
 import type { NodeConstructor, NodeId } from '#contract';
 import { property } from '../../../engine/checkers/property.ts';
-import { Violation } from '../../../engine/checkers/violation.ts';
 import type { Prune } from '../../../engine/model-checker/model.ts';
+import { Violation } from '../../../engine/trace/violation.ts';
 import { about } from './about.ts';
 
 /** Every message, request and output of these programs, so a property can cast an output to it. */

@@ -4,7 +4,7 @@
  */
 import type { Json, NodeConstructor } from '#contract';
 import { type AnyProperty, property } from '../../../engine/checkers/property.ts';
-import { Violation } from '../../../engine/checkers/violation.ts';
+import { Violation } from '../../../engine/trace/violation.ts';
 import { about } from './about.ts';
 import type { SmallProgram } from './small-worlds.ts';
 

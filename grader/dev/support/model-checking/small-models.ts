@@ -2,8 +2,8 @@
 
 import type { NodeConstructor, NodeId } from '#contract';
 import { property } from '../../../engine/checkers/property.ts';
-import { Overdue, Violation } from '../../../engine/checkers/violation.ts';
 import type { AnyWorkload } from '../../../engine/simulator/plan.ts';
+import { Overdue, Violation } from '../../../engine/trace/violation.ts';
 import { about } from './about.ts';
 
 /** Every message, request and output of these programs, so a property can cast an output to it. */

@@ -1,11 +1,11 @@
 /** The observers of the reference search: the workload and the folds, as JSON values that every step copies. */
 import type { Json, NodeId } from '#contract';
 import { type AnyProperty, contextOf } from '../../../engine/checkers/property.ts';
-import { Violation } from '../../../engine/checkers/violation.ts';
 import type { Goal, WorldModel } from '../../../engine/model-checker/model.ts';
 import { canonical, valueIn } from '../../../engine/model-checker/nodes/canonical.ts';
 import type { Observation } from '../../../engine/model-checker/states/observations.ts';
 import type { WorkloadReaction } from '../../../engine/simulator/plan.ts';
+import { Violation } from '../../../engine/trace/violation.ts';
 
 export interface Observed {
   readonly state: Json;

@@ -7,7 +7,7 @@ import * as odd from '#dev/model-checking/odd-models';
 import { before, nodes, type Part, program } from '#dev/model-checking/parts';
 import * as small from '#dev/model-checking/small-models';
 import { counter, lock, lockers, type SmallProgram, smallWorlds } from '#dev/model-checking/small-worlds';
-import { Overdue } from '../../checkers/violation.ts';
+import { Overdue } from '../../trace/violation.ts';
 import type { ModelCheck } from '../explore.ts';
 import type { WorldModel } from '../model.ts';
 import type { NodeRunner } from '../nodes/node-runner.ts';

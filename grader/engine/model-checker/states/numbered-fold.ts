@@ -1,7 +1,7 @@
 /** A fold with numbered states. Each transition (a state plus a list of facts) is computed once. */
 import { guarded } from '../../base/results.ts';
 import type { AnyProperty, Fold } from '../../checkers/property.ts';
-import { Violation } from '../../checkers/violation.ts';
+import { Violation } from '../../trace/violation.ts';
 import { canonical, NotJson, valueIn } from '../nodes/canonical.ts';
 import type { Observation } from './observations.ts';
 import { ABSENT, Interner, PairMap } from './tables.ts';

@@ -12,10 +12,10 @@ import {
   missingIn,
   type RanOut,
 } from '../../checkers/property.ts';
-import { Violation } from '../../checkers/violation.ts';
 import { onEveryPrefix } from '../../checkers/when-judged.ts';
 import type { ProtocolCodecs } from '../../simulator/effects.ts';
 import type { FactKind } from '../../trace/facts.ts';
+import { Violation } from '../../trace/violation.ts';
 import type { WorldModel } from '../model.ts';
 import { valueIn } from '../nodes/canonical.ts';
 import type { Events } from './event-numbers.ts';

@@ -1,7 +1,7 @@
 /** A small valid suite with every kind of test, and most of the fields that tests can have. */
 import fc from 'fast-check';
 import type { AnyProperty } from '../../../engine/checkers/property.ts';
-import { Overdue } from '../../../engine/checkers/violation.ts';
+import { Overdue } from '../../../engine/trace/violation.ts';
 import { lessonStep } from '../lesson-steps.ts';
 import type { Manifest } from '../manifest.ts';
 import { Type, tagged } from '../schemas.ts';

@@ -10,8 +10,8 @@ import { exploreModel } from '#dev/model-checking/explored';
 import { ending, modelCheckOf } from '#dev/model-checking/explored-run';
 import { nodes, type Part, program } from '#dev/model-checking/parts';
 import { property } from '../../../engine/checkers/property.ts';
-import { Violation } from '../../../engine/checkers/violation.ts';
 import type { WorldModel } from '../../../engine/model-checker/model.ts';
+import { Violation } from '../../../engine/trace/violation.ts';
 
 /** Like `linearizable`, it is judged only at the end. Every run with that many crashes violates it. */
 const failsAtEnd = (crashes: number) =>

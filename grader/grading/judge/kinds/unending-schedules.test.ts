@@ -12,8 +12,8 @@ import { bounds, modelCheckOf } from '#dev/model-checking/explored-run';
 import { before, nodes, type Part, program } from '#dev/model-checking/parts';
 import type { SmallProgram } from '#dev/model-checking/small-worlds';
 import { type AnyProperty, type Fold, property } from '../../../engine/checkers/property.ts';
-import { Violation } from '../../../engine/checkers/violation.ts';
 import type { Prune, WorldModel } from '../../../engine/model-checker/model.ts';
+import { Violation } from '../../../engine/trace/violation.ts';
 import { passed } from '../verdict.ts';
 import { judgeModelCheck } from './judge-model-check.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { output, Run, send, store, timer } from '#dev/run-builder';
-import type { Evidence } from '../../../engine/checkers/violation.ts';
 import { refOf } from '../../../engine/trace/events.ts';
+import type { Evidence } from '../../../engine/trace/violation.ts';
 import { involves } from '../../../engine/trace/violation-data.ts';
 import { locateViolation } from './locate-violation.ts';
 

@@ -1,6 +1,5 @@
 /** Finds in a run what a rule has said about its violation: the effect that it means, and the value of the field. */
 import type { Json, NodeId } from '#contract';
-import type { Evidence, Subject } from '../../../engine/checkers/violation.ts';
 import {
   effectOf,
   eventOf,
@@ -9,6 +8,7 @@ import {
   refOf,
   type TraceEvent,
 } from '../../../engine/trace/events.ts';
+import type { Evidence, Subject } from '../../../engine/trace/violation.ts';
 import { matchesPattern, type Path, type ViolationData, valueOfEffect } from '../../../engine/trace/violation-data.ts';
 
 type Due = NonNullable<ViolationData['absent']>['due'];

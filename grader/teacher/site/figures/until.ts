@@ -5,9 +5,9 @@
 import type { Json } from '#contract';
 import { didYouMean } from '../../../engine/base/nearest.ts';
 import type { AnyProperty } from '../../../engine/checkers/property.ts';
-import { Violation } from '../../../engine/checkers/violation.ts';
 import type { FactKind, Facts } from '../../../engine/trace/facts.ts';
 import { short } from '../../../engine/trace/short.ts';
+import { Violation } from '../../../engine/trace/violation.ts';
 import { UsageError } from '../../../grading/course/errors.ts';
 import type { WorldTest } from '../../../grading/course/make-world.ts';
 import type { ModelCheck } from '../../../grading/course/suite.ts';

@@ -4,13 +4,13 @@
  * sentence can be reworded or translated without changing anything else.
  */
 import type { NodeId } from '#contract';
-import type { Absence, Awaited } from '../trace/awaited.ts';
-import type { ClientLines } from '../trace/client-lines.ts';
-import type { Cycle } from '../trace/cycle.ts';
-import type { Ref } from '../trace/events.ts';
-import type { Quorums } from '../trace/quorums.ts';
-import type { Description, EffectKind, ExpectedValue, Path } from '../trace/violation-data.ts';
-import { sentenceOf } from '../trace/violation-data.ts';
+import type { Absence, Awaited } from './awaited.ts';
+import type { ClientLines } from './client-lines.ts';
+import type { Cycle } from './cycle.ts';
+import type { Ref } from './events.ts';
+import type { Quorums } from './quorums.ts';
+import type { Description, EffectKind, ExpectedValue, Path } from './violation-data.ts';
+import { sentenceOf } from './violation-data.ts';
 
 export type Drawing = ClientLines | Quorums | Cycle;
 
