@@ -8,7 +8,7 @@ import { readProgram } from './read-program.ts';
 import { builtTests, recordPath } from './student-copy.ts';
 
 const lab = manifest.id;
-const steps = `labs/${lab}/tests/steps.ts`;
+const steps = `labs/${lab}/tests/steps/index.ts`;
 const filesAt = (paths: readonly string[]): Files => Object.fromEntries(paths.map((path) => [path, `// ${path}\n`]));
 
 /** `more` is handed out with the lab, and `strays` are not. */

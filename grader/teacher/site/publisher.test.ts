@@ -122,8 +122,8 @@ describe('a problem names its file and line', () => {
     ],
     [
       figures,
-      "steps.resume('worker')",
-      "steps.resume('worker'), steps.wait(9), steps.crash('worker')",
+      "script.resume('worker')",
+      "script.resume('worker'), script.wait(9), script.crash('worker')",
       /notes.md:11: .*should not happen/,
     ],
     [figures, 'seed: 1,', 'seed: 1,,', /figures.ts:35: /],

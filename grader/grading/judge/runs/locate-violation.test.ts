@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { output, Run, send, store, timer } from '#dev/run-builder';
 import { refOf } from '../../../engine/trace/events.ts';
-import type { Evidence } from '../../../engine/trace/violation.ts';
+import { type Evidence, Overdue } from '../../../engine/trace/violation.ts';
 import { involves } from '../../../engine/trace/violation-data.ts';
 import { locateViolation } from './locate-violation.ts';
 
@@ -74,4 +74,16 @@ test('a violation involves its nodes, its details, the wrong field and the absen
   const names = ['a', 'k', 'x', 'q1', 'b', 'vote', 'q'];
   expect(names.filter((name) => involves(violation, name))).toEqual(['a', 'k', 'x', 'q1']);
   expect(involves(undefined, 'a')).toBe(false);
+});
+
+test('a rule may say in which handlers it was due', () => {
+  const due = [handler, refOf(answered, 1)] as const;
+  const { absent } = locate({ facts: [refOf(idle, 0)], absent: { kind: 'output' }, due });
+  expect(absent?.due).toEqual({ from: asked, to: answered });
+});
+
+test('a wait for a node to stop names the effect in which it goes on', () => {
+  const subject = { kind: 'send', in: refOf(asked, 2) } as const;
+  const awaited = { nodes: ['a'], must: 'stop', absent: { kind: 'status' }, since: handler, subject } as const;
+  expect(locate(new Overdue(awaited, 'a still votes.').evidence).subject).toMatchObject({ ref: refOf(asked, 2) });
 });
