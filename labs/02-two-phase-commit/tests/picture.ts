@@ -12,8 +12,8 @@ import {
   showName,
   withDashes,
 } from '#course';
+import type { CommitTypes, StableTypes } from './protocol.ts';
 import { done, type Tx } from './rules/ledger.ts';
-import type { CommitTypes, StableTypes } from './rules/protocols.ts';
 
 type Storage = NodeView<StableTypes>;
 type Process = NodeView<CommitTypes>;

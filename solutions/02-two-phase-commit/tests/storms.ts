@@ -1,9 +1,25 @@
-/**
- * Lab 02 B and C, random schedules. Each storm checks all the rules of its part, and each run has its own mix of
- * faults.
- */
+/** Lab 02, random schedules. Each storm checks all the rules of its part, and each run has its own mix of faults. */
 import { pinned, testsOf, unscored, withOldMessages } from '#course';
 import * as lab from '#lab/02-two-phase-commit';
+
+/** Disks that fail in every allowed way, at random moments. */
+export const diskStorm = testsOf('A', lab.stableProtocol).storm({
+  id: 'disk-storm',
+  title: 'crashes inside puts and cleanups, torn, null and bad writes, soft read errors, decay and disasters',
+  seeds: 80,
+  features: ['many pages'],
+  properties: lab.stableRules,
+  world: (draw, has) =>
+    lab.served(draw, has, {
+      softRead: 0.5,
+      nullWrite: 0.25,
+      badWrite: 0.25,
+      torn: 0.7,
+      crashes: 25,
+      decays: 40,
+      disasters: 3,
+    }),
+});
 
 const commit = testsOf('B', lab.commitProtocol);
 const recovery = testsOf('C', lab.commitProtocol);
@@ -116,7 +132,7 @@ const playedCrashes = testsOf('C', lab.playedProtocol).storm({
   world: (draw, has) => lab.amongPlayed(draw, has, 'C'),
 });
 
-export const storms = [
+export const bankStorms = [
   commitStorm,
   neverAtRest,
   playedPeers,

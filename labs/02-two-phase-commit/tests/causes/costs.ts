@@ -1,7 +1,7 @@
 /** Findings for the costs of a transaction in a run without faults: the message or write that was not needed. */
 import { firstOf, type NodeId } from '#course';
 import { recordOf } from '../rules/ledger.ts';
-import { type Finder, type Handler, type Story, timeBetween } from './story.ts';
+import { type Finder, type Handler, type Story, timeBetween } from './run.ts';
 
 const isCommitted = (story: Story): boolean => story.at(story.coordinator).some((it) => story.says(it, 'commit'));
 

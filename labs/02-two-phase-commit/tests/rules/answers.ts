@@ -13,9 +13,9 @@ import {
   Violation,
 } from '#course';
 import type { StableOutput, StableRequest } from '../../messages.ts';
-import { silentAboutLoss } from '../causes/disks.ts';
+import { silentAboutLoss } from '../causes/stable-storage.ts';
+import type { StableTypes } from '../protocol.ts';
 import { holding, isLost, onDisk, onPut, type Pages, pagesOf } from './pages.ts';
-import type { StableTypes } from './protocols.ts';
 
 const { property } = typed<StableTypes>();
 

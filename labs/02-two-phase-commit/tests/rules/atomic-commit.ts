@@ -10,10 +10,10 @@ import {
   decidesAlone,
   forgetsAcknowledged,
   votesAfterRefusing,
-} from '../causes/decisions.ts';
-import { finding } from '../causes/story.ts';
+} from '../causes/atomic-commit.ts';
+import { finding } from '../causes/run.ts';
+import type { CommitTypes } from '../protocol.ts';
 import { type ByNode, type ByTx, commitIn, done, newsIn, type Tx, type Work } from './ledger.ts';
-import type { CommitTypes } from './protocols.ts';
 
 const { property } = typed<CommitTypes>();
 

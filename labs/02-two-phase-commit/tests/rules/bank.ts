@@ -5,7 +5,8 @@
 
 import { entry, type Facts, type Loose, listOf, type NodeId, own, type Ref, showName, typed, Violation } from '#course';
 import type { Balances, CommitMessage, Op } from '../../messages.ts';
-import { wrongBalance } from '../causes/decisions.ts';
+import { wrongBalance } from '../causes/bank.ts';
+import type { CommitTypes } from '../protocol.ts';
 import {
   type ByNode,
   type ByTx,
@@ -18,7 +19,6 @@ import {
   type Tx,
   type Work,
 } from './ledger.ts';
-import type { CommitTypes } from './protocols.ts';
 
 const { cause, property } = typed<CommitTypes>();
 

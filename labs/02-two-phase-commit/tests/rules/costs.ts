@@ -6,9 +6,9 @@
 import { entry, type NodeId, own, type Property, type Ref, showName, typed, Violation } from '#course';
 import type { Vote } from '../../messages.ts';
 import { needlessForce, needlessMessage } from '../causes/costs.ts';
-import { finding } from '../causes/story.ts';
+import { finding } from '../causes/run.ts';
+import type { CommitTypes } from '../protocol.ts';
 import { type ByTx, coordinatorIn, recordOf, type Tx, type Work, writersOf } from './ledger.ts';
-import type { CommitTypes } from './protocols.ts';
 
 const { cause, property } = typed<CommitTypes>();
 

@@ -1,7 +1,7 @@
 /** Helpers shared by rules and worlds, for reading the nodes' options, messages and statuses. */
 import { entry, type Facts, type NodeId, optionsAt, own, type PropertyContext, type Ref } from '#course';
 import type { Balances, CommitMessage, CommitOptions, CoordinatorRequest, Op, Outcome } from '../../messages.ts';
-import type { CommitTypes } from './protocols.ts';
+import type { CommitTypes } from '../protocol.ts';
 
 export type Tx = string;
 export type Work = CoordinatorRequest['work'];

@@ -1,7 +1,8 @@
 /** A participant holds its locks until it knows the decision. */
 
 import { entry, type NodeId, own, showName, typed, Violation } from '#course';
-import { lockIgnored } from '../causes/decisions.ts';
+import { lockIgnored } from '../causes/locks.ts';
+import type { CommitTypes } from '../protocol.ts';
 import {
   type ByNode,
   type ByTx,
@@ -13,7 +14,6 @@ import {
   type YesVotes,
   yesVotes,
 } from './ledger.ts';
-import type { CommitTypes } from './protocols.ts';
 
 const { cause, property } = typed<CommitTypes>();
 

@@ -1,10 +1,10 @@
 /** AC4: in the absence of faults, a transaction is committed. */
 
 import { entry, type Fold, type NodeId, Overdue, own, type Ref, showName, showValue, typed } from '#course';
-import { finding } from '../causes/story.ts';
-import { abortedNeedlessly, whyUndecided } from '../causes/waits.ts';
+import { abortedNeedlessly, whyUndecided } from '../causes/progress.ts';
+import { finding } from '../causes/run.ts';
+import type { CommitTypes } from '../protocol.ts';
 import { type ByTx, coordinatorIn, delayIn, deltas, patience, settle, type Work, writersOf } from './ledger.ts';
-import type { CommitTypes } from './protocols.ts';
 import { noLongWaits } from './waits.ts';
 
 const { property } = typed<CommitTypes>();

@@ -1,6 +1,6 @@
 /** The actual contents of the disks in part A, derived from the puts and from the faults of individual pages. */
 import { type Facts, type Json, type PropertyContext, sharedOptions, showValue } from '#course';
-import type { StableTypes } from './protocols.ts';
+import type { StableTypes } from '../protocol.ts';
 
 interface Copy {
   data: Json;

@@ -14,11 +14,11 @@ import {
   Violation,
 } from '#course';
 import type { Outcome } from '../../messages.ts';
-import { decidesAlone } from '../causes/decisions.ts';
-import { finding } from '../causes/story.ts';
-import { notAsked, whyUndecided } from '../causes/waits.ts';
+import { decidesAlone } from '../causes/atomic-commit.ts';
+import { notAsked, whyUndecided } from '../causes/progress.ts';
+import { finding } from '../causes/run.ts';
+import type { CommitTypes } from '../protocol.ts';
 import { type ByTx, coordinatorIn, delayIn, done, newsIn, settle, type Work, writersOf } from './ledger.ts';
-import type { CommitTypes } from './protocols.ts';
 
 const { property } = typed<CommitTypes>();
 

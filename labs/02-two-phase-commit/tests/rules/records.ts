@@ -16,10 +16,10 @@ import {
   Violation,
 } from '#course';
 import type { CommitMessage } from '../../messages.ts';
-import { recordNotDurable } from '../causes/decisions.ts';
-import { finding } from '../causes/story.ts';
+import { recordNotDurable } from '../causes/records.ts';
+import { finding } from '../causes/run.ts';
+import type { CommitTypes } from '../protocol.ts';
 import { type ByTx, commitIn, coordinatorIn, isPlayed, recordOf, type Tx, writersOf } from './ledger.ts';
-import type { CommitTypes } from './protocols.ts';
 
 const { property } = typed<CommitTypes>();
 

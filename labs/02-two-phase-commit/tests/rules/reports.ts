@@ -12,6 +12,7 @@ import {
   Violation,
 } from '#course';
 import type { Balances, Outcome } from '../../messages.ts';
+import type { CommitTypes } from '../protocol.ts';
 import {
   type ByNode,
   type ByTx,
@@ -26,7 +27,6 @@ import {
   type YesVotes,
   yesVotes,
 } from './ledger.ts';
-import type { CommitTypes } from './protocols.ts';
 
 const { cause, property } = typed<CommitTypes>();
 

@@ -1,9 +1,9 @@
 /** Part A: what stable storage promises. */
 
 import { type Facts, type Json, own, type Ref, showValue, typed, Violation } from '#course';
-import { falselyLost, wrongValue } from '../causes/disks.ts';
+import { falselyLost, wrongValue } from '../causes/stable-storage.ts';
+import type { StableTypes } from '../protocol.ts';
 import { holding, isLost, onDisk, onPut, type Pages, repairTimeIn } from './pages.ts';
-import type { StableTypes } from './protocols.ts';
 
 const { property } = typed<StableTypes>();
 

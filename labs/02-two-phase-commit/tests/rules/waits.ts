@@ -1,8 +1,9 @@
 /** How long a process may wait before it acts. Only for worlds in which no node pauses. */
 
 import { entry, type NodeId, Overdue, type Ref, type Rule, showName, typed } from '#course';
-import { finding } from '../causes/story.ts';
-import { notAsked, whyUndecided } from '../causes/waits.ts';
+import { notAsked, whyUndecided } from '../causes/progress.ts';
+import { finding } from '../causes/run.ts';
+import type { CommitTypes } from '../protocol.ts';
 import {
   type ByTx,
   coordinatorIn,
@@ -15,7 +16,6 @@ import {
   type Work,
   writersOf,
 } from './ledger.ts';
-import type { CommitTypes } from './protocols.ts';
 
 const { property } = typed<CommitTypes>();
 

@@ -1,7 +1,7 @@
 /** The domain: what this lab promises about its worlds. Storms draw from it, and the handout shows it as a table. */
 import { type Features, typed, type WorldPlan } from '#course';
 import type { CommitOptions, CoordinatorRequest, Op, StableOptions } from '../../messages.ts';
-import type { CommitTypes, StableTypes } from '../rules/protocols.ts';
+import type { CommitTypes, StableTypes } from '../protocol.ts';
 
 const { domain } = typed<StableTypes | CommitTypes>();
 

@@ -1,8 +1,8 @@
 /** For the likely causes of parts B and C: what a run says about the transaction that its violation names. */
 import { type FailingRun, firstOf, mentions, type NodeId, own, type RanHandler, showName, typed } from '#course';
 import type { CommitMessage, Outcome } from '../../messages.ts';
+import type { CommitTypes } from '../protocol.ts';
 import { done, type Tx, type Work, writersOf } from '../rules/ledger.ts';
-import type { CommitTypes } from '../rules/protocols.ts';
 
 export type Run = FailingRun<CommitTypes>;
 export type Handler = RanHandler<CommitTypes>;

@@ -1,21 +1,16 @@
-/**
- * Building blocks for the worlds and scripts of part A: one node with two disks, its workload, and the faults of its
- * pages.
- */
+/** The worlds of part A: one node with two disks, its workload, and the faults of its pages. */
 import {
   type Draw,
   type Fault,
-  type Instruction,
   type Mixture,
   type NodePlan,
   type PlannedWorld,
-  script,
   sharesOf,
   textsOf,
   within,
 } from '#course';
 import type { StableOptions, StableRequest } from '../../messages.ts';
-import { promises, usual } from '../worlds/domain.ts';
+import { promises, usual } from './domain.ts';
 
 type Disks = NonNullable<NodePlan['disk']>;
 
@@ -37,16 +32,6 @@ export function storage(disk: Disks, every: number = cleanupEvery): NodePlan {
 export const put = (id: string, page: number, data: string): StableRequest => ({ type: 'put', id, page, data });
 export const get = (id: string, page: number): StableRequest => ({ type: 'get', id, page });
 export const cleanup = (id: string): StableRequest => ({ type: 'cleanup', id });
-
-/** Sends a request and waits for its answer. */
-export const ask = (request: StableRequest): Instruction[] => [
-  script.ask('d1', request),
-  script.expect(
-    script.output('d1', { id: request.id }),
-    10,
-    `The request ${request.id} was not answered within 10 ms.`,
-  ),
-];
 
 /** The maximum for each kind of fault. An omitted kind never occurs. Counts are for the whole run. */
 interface DiskFaults {

@@ -16,10 +16,10 @@ import {
   within,
 } from '#course';
 import type { Balances, CoordinatorRequest, Op, ParticipantRequest } from '../../messages.ts';
-import { promises, usual } from '../worlds/domain.ts';
-import { settle, type Work } from './ledger.ts';
-import type { CommitTypes } from './protocols.ts';
-import { add, bankOf, begin, isOf, read } from './worlds.ts';
+import type { CommitTypes } from '../protocol.ts';
+import { settle, type Work } from '../rules/ledger.ts';
+import { add, bankOf, begin, isOf, read } from './bank.ts';
+import { promises, usual } from './domain.ts';
 
 /** The maximum for each kind of fault. An omitted kind never occurs. Counts are for the whole run. */
 interface FaultMix {

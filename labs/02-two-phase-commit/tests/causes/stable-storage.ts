@@ -1,6 +1,6 @@
 /** The likely causes of part A. A run shows every put, but only those gets that looked bad. */
 import { type FailingRun, type RanHandler, showValue, typed } from '#course';
-import type { StableTypes } from '../rules/protocols.ts';
+import type { StableTypes } from '../protocol.ts';
 import { fateOfTimer } from './timers.ts';
 
 type Run = FailingRun<StableTypes>;

@@ -1,5 +1,5 @@
 /** Lab 02 B, hand-written schedules: missing, duplicated and late votes, and "no" votes. */
-import { type Instruction, type NodeId, testsOf, typed } from '#course';
+import { type Instruction, type NodeId, testsOf, typed, unscored } from '#course';
 import * as lab from '#lab/02-two-phase-commit';
 
 const { script } = typed<lab.CommitTypes>();
@@ -184,4 +184,34 @@ const opsInOrder = scenario({
   ],
 });
 
-export const commitScenarios = [doubledVote, voteMissing, preparedTwice, lateNo, locked, unlocked, opsInOrder];
+const manner = { timeout: lab.patience * delay, asksWriters: false, forgetsCommits: true, lockedAt: {} };
+
+/** With presumed abort, a coordinator answers a yes that it knows nothing about with "abort". */
+const lateAbort = testsOf('B', lab.playedProtocol).scenario({
+  id: 'late-abort',
+  title: 'a copy of a yes arrives after the coordinator has forgotten the commit',
+  properties: [unscored(lab.ac2NoReversal)],
+  ownRule: lab.ac5EverybodyDecides,
+  world: lab.calm(1, 2 * lab.settle, {
+    nodes: lab.castOf(['p1'], { 'p1.a': 100 }, delay, (node) => (node === 'c' ? manner : undefined)),
+    network: {
+      delay: lab.brisk,
+      filters: [{ type: 'vote', nth: 1, then: { kind: 'duplicate', copies: 1, spread: [30 * delay, 30 * delay] } }],
+    },
+  }),
+  script: [
+    lab.begins('t1', { p1: [lab.add('p1.a', 30)] }),
+    ...lab.expectDecided('Nothing failed', ['p1'], 't1', lab.settle),
+  ],
+});
+
+export const commitScenarios = [
+  doubledVote,
+  voteMissing,
+  preparedTwice,
+  lateNo,
+  locked,
+  unlocked,
+  opsInOrder,
+  lateAbort,
+];

@@ -1,7 +1,7 @@
 /** Findings for a transaction that is not committed, not decided, or not asked about. */
 import { firstOf, mentions, type NodeId, own, showName } from '#course';
 import { patience, recordOf } from '../rules/ledger.ts';
-import { type Finder, type Handler, type Story, timeBetween } from './story.ts';
+import { type Finder, type Handler, type Story, timeBetween } from './run.ts';
 import { fateOfTimer, paragraph } from './timers.ts';
 
 /** Considers the timers that are named after the transaction, or else those that are not named after any. */

@@ -1,12 +1,9 @@
-/** Findings for the safety rules of parts B and C. */
-import { firstOf, mentions, own, showName } from '#course';
+/** Findings for a decision that is wrong: AC1 to AC3. */
+import { firstOf, mentions } from '#course';
 import type { Outcome } from '../../messages.ts';
-import { recordOf } from '../rules/ledger.ts';
-import { type Finder, type Handler, type Run, type Story, storiesOf } from './story.ts';
+import { recordsOf } from './records.ts';
+import type { Finder, Handler, Story } from './run.ts';
 import { paragraph } from './timers.ts';
-
-const recordsOf = ({ tx }: Story, handlers: readonly Handler[]) =>
-  handlers.flatMap(({ n, writes }) => writes.filter(({ op }) => recordOf(op) === tx).map((it) => ({ ...it, n })));
 
 /** Where a node may have forgotten its yes or an outcome between the two handlers, or ''. */
 function forgetting(story: Story, earlier: Handler, later: Handler, known: Outcome | 'yes'): string {
@@ -144,87 +141,3 @@ export const commitsTooSoon: Finder = (story) => {
       `Of its ${votes.length} votes, some are from the same participant. Check whether it counts votes or voters.`,
   );
 };
-
-export function lockIgnored(run: Run): string | undefined {
-  const { first: holds, second: votes } = run;
-  const stories = storiesOf(run);
-  const [holder, other] = [holds, votes].map((handler) =>
-    stories.find((it) => handler !== undefined && it.sends(handler, { type: 'vote' })),
-  );
-  if (!holds || !votes || !holder || !other) return undefined;
-  const { node } = votes;
-  const account = other.work[node]?.find((op) => run.because.includes(`touches ${showName(op.account)},`))?.account;
-  if (account === undefined) return undefined;
-  const isLocked = (status: Handler['after']) => own(status?.locks, account) !== undefined;
-  const release = holder
-    .at(node)
-    .findLast((it) => it.n > holds.n && it.n < votes.n && isLocked(it.before) && !isLocked(it.after));
-  if (release !== undefined && !isLocked(votes.before))
-    return `The lock disappears from the status of ${node} in #${release.n}.`;
-  const onlyReads = ({ work }: Story) => !work[node]?.some((op) => op.account === account && op.type === 'add');
-  return (
-    paragraph(
-      holds.boot !== votes.boot &&
-        !isLocked(votes.before) &&
-        `${node} restarts between the two votes, and must then lock the account again.`,
-      onlyReads(holder) && `${holder.name} only reads the account, but that must lock it too.`,
-      onlyReads(other) && `${other.name} only reads the account, but a read must respect a lock too.`,
-    ) || undefined
-  );
-}
-
-/** Looks at the handler whose status first shows the wrong balance. */
-export function wrongBalance({ second: wrong, handlers, events, because }: Run): string | undefined {
-  if (wrong === undefined) return undefined;
-  const { n, node, message, boot, event, before, after } = wrong;
-  const earlier = handlers.filter((it) => it.node === node && it.n < n);
-  if (event.cause.kind === 'start') {
-    if (boot === 1) return `${node} does not start with the balances in \`this.options.accounts\`.`;
-    // A restart that another crash interrupts reports no status, so any of them may have gone wrong.
-    const reported = earlier.findLast((it) => !it.event.cut)?.n ?? -1;
-    const crash = events.find((it) => it.kind === 'crash' && it.node === node && it.n > reported);
-    return (
-      crash &&
-      `The status in #${n} is the first that ${node} reports after its crash in #${crash.n}. From there on, compare ` +
-        'what it has in storage with what it rebuilds.'
-    );
-  }
-  if (message === undefined) return undefined;
-  const name = showName(message.tx);
-  const outcome = 'outcome' in message ? message.outcome : undefined;
-  const decided = earlier.find((it) => it.boot === boot && it.outputs.some(({ tx }) => tx === message.tx));
-  if (outcome === 'commit' && decided === undefined)
-    return `The balance is wrong once ${node} is told to commit ${name} in #${n}. Look at how it applies the work.`;
-  const account = Object.keys(after?.balances ?? {}).find((it) => because.includes(`balance of ${showName(it)} is`));
-  if (account === undefined || own(before?.balances, account) === own(after?.balances, account)) return undefined;
-  if (message.type === 'prepare')
-    return `The balance changes in #${n}, on the prepare of ${name}. Only a commit may change it.`;
-  if (outcome === 'abort') return `The balance changes in #${n}, when ${node} hears that ${name} is aborted.`;
-  if (outcome !== 'commit') return undefined;
-  return `${node} decides ${name} in #${decided?.n}, but the balance changes when it is told again in #${n}.`;
-}
-
-/** `count`: how many records of the transaction the node needs. */
-export const recordNotDurable =
-  (count: number): Finder =>
-  (story) => {
-    const { second: tells } = story.run;
-    if (tells === undefined) return undefined;
-    const { n, node } = tells;
-    const handlers = story.at(node);
-    const records = recordsOf(story, handlers);
-    const last = records.at(-1);
-    if (last?.op.kind !== 'append' || records.length < count)
-      return `${node} has appended ${last ? 'only one' : 'no'} record with this \`tx\` to \`this.storage.log('tx')\`.`;
-    const { index } = last.op;
-    const removes = ({ op }: Handler['writes'][number]) =>
-      (op.kind === 'truncate' && op.log === 'tx' && op.from <= index) ||
-      (op.kind === 'discard' && op.log === 'tx' && op.before > index);
-    const removal = handlers.find((it) => it.n > last.n && it.writes.some(removes));
-    if (removal !== undefined) return `${node} appends the record in #${last.n}, but removes it in #${removal.n}.`;
-    if (last.lazy) return `The record that ${node} appends in #${last.n} is lazy. It must be forced.`;
-    const { effects } = tells.event;
-    const said = effects.findIndex(({ kind }) => kind === 'send' || kind === 'output');
-    const isLate = effects.slice(said).some((it) => it.kind === 'write' && it.op === last.op);
-    return isLate ? `In #${n}, ${node} appends the record too late. It must come first.` : undefined;
-  };

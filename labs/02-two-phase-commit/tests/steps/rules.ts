@@ -1,7 +1,7 @@
-/** What the checks in `steps.ts` look for that a script cannot see: writes to the disks and to the log. */
+/** What the checks of the steps look for that a script cannot see: writes to the disks and to the log. */
 import { type NodeId, ofLesson, type Ref, typed, Violation } from '#course';
-import type { CommitTypes, StableTypes } from './index.ts';
-import { holding, onPut, type Pages } from './rules/pages.ts';
+import type { CommitTypes, StableTypes } from '../index.ts';
+import { holding, onPut, type Pages } from '../rules/pages.ts';
 
 /** The tests find this out with a get, which is a later step. */
 export const dataWritten = typed<StableTypes>().property<{ readonly pages: Pages; page: number; data: string | null }>({

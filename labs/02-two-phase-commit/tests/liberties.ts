@@ -1,7 +1,7 @@
 /** What the played coordinator does, although some designs never would. */
 import { type Liberty, typed } from '#course';
-import type { CommitTypes } from './protocols.ts';
-import { sameVoteAgain } from './reports.ts';
+import type { CommitTypes } from './protocol.ts';
+import { sameVoteAgain } from './rules/reports.ts';
 
 const { liberty } = typed<CommitTypes>();
 

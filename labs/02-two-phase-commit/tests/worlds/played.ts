@@ -15,10 +15,10 @@ import {
   within,
 } from '#course';
 import type { Balances, CommitOptions, Op, PlayedOptions } from '../../messages.ts';
-import { promises, usual } from '../worlds/domain.ts';
-import { isPlayed, patience, settle, type Tx, type Work } from './ledger.ts';
+import { isPlayed, patience, settle, type Tx, type Work } from '../rules/ledger.ts';
+import { add, begin, isOf, read } from './bank.ts';
+import { promises, usual } from './domain.ts';
 import { crash, delays, rough } from './storms.ts';
-import { add, begin, isOf, read } from './worlds.ts';
 
 type Manner = Omit<PlayedOptions, keyof CommitOptions>;
 
