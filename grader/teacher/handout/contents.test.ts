@@ -76,7 +76,11 @@ test.each([
       .replaceAll('this', '<b>this</b>'),
     'repeats solutions/04',
   ],
-  ['labs/more.ts', some(source('solutions/06-raft-replication/tests/appends.ts'), 40), 'repeats solutions/06'],
+  [
+    'labs/more.ts',
+    some(source('solutions/06-raft-replication/tests/scenarios/appends.ts'), 40),
+    'repeats solutions/06',
+  ],
   ['grader/model.ts', source('grader/dev/support/models/paxos.ts'), 'repeats grader/dev/support/models/paxos.ts'],
   ['README.md', 'key: the-course-key', 'contains the course key'],
   ['labs/exam.md', '<!-- NOT-FOR-STUDENTS -->', 'is marked NOT-FOR-STUDENTS'],

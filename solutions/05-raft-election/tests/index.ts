@@ -3,26 +3,30 @@
  * students can read them. A new rule needs one accepted and one violating history in `rules.txt`.
  */
 import type { Test } from '#course';
-import { dutyTests } from './duties.ts';
-import { everyCase } from './every-case.ts';
-import { figure16 } from './figure-16.ts';
-import { logTests } from './logs.ts';
 import { modelChecks } from './model-checks.ts';
-import { playedStorms } from './played-storms.ts';
-import { stableLeaderTests } from './stable-leader.ts';
-import { tieTests } from './ties.ts';
-import { timerTests } from './timers.ts';
-import { voteScenarios } from './votes.ts';
+import { dutyTests } from './scenarios/duties.ts';
+import { everyMessageTests } from './scenarios/every-message.ts';
+import { logTests } from './scenarios/logs.ts';
+import { stableLeaderTests } from './scenarios/stable-leader.ts';
+import { tieTests } from './scenarios/ties.ts';
+import { timerTests } from './scenarios/timers.ts';
+import { voteScenarios } from './scenarios/votes.ts';
+import { figure16 } from './statistical-tests/figure-16.ts';
+import { timeoutTests } from './statistical-tests/timeouts.ts';
+import { clusterStorms } from './storms/clusters.ts';
+import { playedStorms } from './storms/played.ts';
 
 export const hiddenTests: readonly Test[] = [
   ...voteScenarios,
-  ...modelChecks,
   ...timerTests,
   ...logTests,
   ...stableLeaderTests,
-  ...everyCase,
-  ...playedStorms,
-  ...figure16,
+  ...everyMessageTests,
   ...tieTests,
   ...dutyTests,
+  ...modelChecks,
+  ...clusterStorms,
+  ...playedStorms,
+  ...timeoutTests,
+  ...figure16,
 ];

@@ -3,40 +3,44 @@
  * them. A new rule needs one history that it accepts and one that it rejects, in `../evidence/rules.txt`.
  */
 import type { Test } from '#course';
-import { appendTests } from './appends.ts';
-import { askedOnceTests } from './asked-once.ts';
-import { catchUpTests } from './catching-up.ts';
-import { clientTests } from './clients.ts';
-import { cornerTests } from './corners.ts';
-import { costTests } from './costs.ts';
-import { deadlineTests } from './deadlines.ts';
-import { disturbedTests } from './disturbed.ts';
-import { dutyTests } from './duties.ts';
 import { modelChecks } from './model-checks.ts';
-import { playedTests } from './played.ts';
-import { sendingTests } from './sending-snapshots.ts';
-import { shortAnswer } from './short-answer.ts';
-import { sizeTests } from './sizes.ts';
-import { snapshotTests } from './snapshots.ts';
-import { storeTests } from './store.ts';
-import { loadTests } from './under-load.ts';
+import { appendTests } from './scenarios/appends.ts';
+import { askedOnceTests } from './scenarios/asked-once.ts';
+import { catchUpTests } from './scenarios/catching-up.ts';
+import { clientTests } from './scenarios/clients.ts';
+import { costTests } from './scenarios/costs.ts';
+import { deadlineTests } from './scenarios/deadlines.ts';
+import { dutyTests } from './scenarios/duties.ts';
+import { sendingTests } from './scenarios/sending-snapshots.ts';
+import { shortAnswer } from './scenarios/short-answer.ts';
+import { sizeTests } from './scenarios/sizes.ts';
+import { snapshotTests } from './scenarios/snapshots.ts';
+import { storeTests } from './scenarios/store.ts';
+import { randomLoads } from './statistical-tests/random-loads.ts';
+import { randomLogs } from './statistical-tests/random-logs.ts';
+import { clusterStorms } from './storms/clusters.ts';
+import { disturbedTests } from './storms/disturbed.ts';
+import { playedTests } from './storms/played.ts';
+import { loadTests } from './storms/under-load.ts';
 
 export const hiddenTests: readonly Test[] = [
   ...appendTests,
   shortAnswer,
   ...catchUpTests,
   ...costTests,
-  ...modelChecks,
   ...storeTests,
   ...deadlineTests,
   ...clientTests,
   ...snapshotTests,
   ...sendingTests,
   ...sizeTests,
-  ...playedTests,
-  ...loadTests,
-  ...cornerTests,
   ...dutyTests,
   ...askedOnceTests,
+  ...modelChecks,
+  ...clusterStorms,
+  ...playedTests,
+  ...loadTests,
   ...disturbedTests,
+  randomLogs,
+  ...randomLoads,
 ];
