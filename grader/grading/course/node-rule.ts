@@ -36,7 +36,7 @@ export interface NodeRule<Known, Shared, Memory, T extends ProtocolTypes = JsonT
   /** What the rule knows about one node: its initial value, or a tracker. It outlives a crash. Default: `{}`. */
   readonly perNode?: Tracker<Known, T>['initial'] | Tracker<Known, T>;
   /** The initial value of `known.memory`. A crash resets it, once `on.crash` has seen it. */
-  readonly memory?: () => Memory;
+  readonly memory?: (node: NodeId) => Memory;
   /** What it knows about all nodes together. Default: null. */
   readonly shared?: (context: PropertyContext<T>) => Shared;
   /** Each function may change `known` and `shared` in place. */
@@ -59,8 +59,9 @@ export function nodeRule<Known = object, Shared = null, Memory = undefined>(
   const { perNode = () => ({}) as Known, shared = () => null as Shared, memory, on, onceTracked, ...rule } = definition;
   const tracker: Tracker<Known> = typeof perNode === 'function' ? { initial: perNode } : perNode;
   const watches = rule.watches ?? tracker.watches;
-  const withNewMemory = (known: Known) => (memory ? Object.assign(known as object, { memory: memory() }) : known);
-  const forgetting = memory && { crash: (_: unknown, known: Known) => void withNewMemory(known) };
+  const withNewMemory = (node: NodeId, known: Known) =>
+    memory ? Object.assign(known as object, { memory: memory(node) }) : known;
+  const forgetting = memory && { crash: ({ node }: Facts['crash'], known: Known) => void withNewMemory(node, known) };
   const stages = [tracker.before, on, tracker.after, forgetting, onceTracked] as readonly Stage<Known, Shared>[];
   const kinds = new Set(stages.flatMap((stage) => Object.keys(stage ?? {}) as FactKind[]));
   return property<State<Known, Shared>>({
@@ -69,7 +70,7 @@ export function nodeRule<Known = object, Shared = null, Memory = undefined>(
     ...(watches && { watches }),
     initial(context) {
       const judged = context.nodes.filter((node) => watches?.(node) ?? true);
-      const nodes = judged.map((node) => [node, withNewMemory(tracker.initial(node, context))]);
+      const nodes = judged.map((node) => [node, withNewMemory(node, tracker.initial(node, context))]);
       return { nodes: Object.fromEntries(nodes), shared: shared(context), exercised: false };
     },
     on: Object.fromEntries([...kinds].map((kind) => [kind, inTurn(stages.flatMap((stage) => stage?.[kind] ?? []))])),

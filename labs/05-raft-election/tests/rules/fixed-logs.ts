@@ -1,7 +1,8 @@
 /** What follows from the up-to-date rule while logs do not change. With replication, it becomes Leader Completeness. */
-import { type NodeId, typed, Violation } from '#course';
+import { type NodeId, type Subject, typed, Violation, violationKind } from '#course';
 import {
   describeEnd,
+  isJudged,
   isUpToDate,
   type LogEnd,
   lastEntryOf,
@@ -11,7 +12,13 @@ import {
   staleWinner,
 } from '#lab/shared/raft';
 
-const { cause, property } = typed<RaftTypes>();
+const { property } = typed<RaftTypes>();
+
+const winsWithStaleLog = violationKind(
+  ({ node, own, ahead, servers }: { node: NodeId; own: LogEnd; ahead: readonly NodeId[]; servers: number }) =>
+    `${node} becomes leader. Its log ${describeEnd(own)}, and is behind ${ahead.length} of the ${servers} ` +
+    `logs (${ahead.join(', ')}).`,
+);
 
 export const leaderUpToDate = property<{ readonly logs: readonly (readonly [NodeId, LogEnd])[]; exercised: boolean }>({
   id: 'leader-up-to-date',
@@ -19,7 +26,7 @@ export const leaderUpToDate = property<{ readonly logs: readonly (readonly [Node
   isGuarantee: true,
   rule: 'A leader’s log is at least as up-to-date as the logs of a majority.',
   source: 'Raft §5.4.1',
-  cause: [cause({ text: staleWinner })],
+  cause: [staleWinner],
   lecture: 'the-up-to-date-rule',
   kind: 'always',
   initial: (context) => ({
@@ -34,10 +41,13 @@ export const leaderUpToDate = property<{ readonly logs: readonly (readonly [Node
       state.exercised = true;
       const ahead = logs.flatMap(([id, log]) => (isUpToDate(own, log) ? [] : id));
       if (logs.length - ahead.length >= majorityOf(logs)) return state;
-      const because =
-        `${node} becomes leader. Its log ${describeEnd(own)}, and is behind ${ahead.length} of the ${logs.length} ` +
-        `logs (${ahead.join(', ')}).`;
-      return new Violation({ facts: [ref] }, because);
+      const subject: Subject = { kind: 'status', path: ['role'], expected: { isNot: 'leader' } };
+      // Unless the winner has misreported its log or miscounted, a server that is ahead of it has voted for it.
+      const nodes = [node, ...ahead.filter(isJudged)];
+      return new Violation(
+        { facts: [ref], subject, nodes },
+        winsWithStaleLog({ node, own, ahead, servers: logs.length }),
+      );
     },
   },
   goal: 'a server becomes leader',

@@ -34,7 +34,7 @@ export const leadsUntilCommitted = raft.handlerRule({
   memory: raft.leaderContacts,
   judge(handler, server) {
     const { node, after } = handler;
-    const stepsDown = typeof raft.staysLeader(handler, server) === 'string';
+    const stepsDown = raft.staysLeader(handler, server) instanceof Violation;
     if (!isOutsider(handler) || !isLeaving(node, server.log, statusIn(after).commitIndex)) return false;
     if (!stepsDown) return after.role === 'leader';
     return (

@@ -1,27 +1,28 @@
 /**
  * `#lab/shared/raft`: the messages, rules, worlds and script steps that labs 05 to 07 share. Each lab adds its own
  * rules in its own folder, and checks those of lab 05 with `electionRulesKept`. Most rules judge one handler at a time
- * (see `handler-rule.ts`).
+ * (see `rules/servers.ts`).
  */
 export * from '../messages.ts';
 export { staleWinner } from './causes/logs.ts';
-export { leadingUpTo, occasionOf } from './causes/run.ts';
 export { timersAfter } from './causes/timers.ts';
+export * from './liberties.ts';
 export * from './protocol.ts';
 export * from './rules/all.ts';
 export * from './rules/candidates.ts';
 export * from './rules/check-quorum.ts';
 export * from './rules/configurations.ts';
 export * from './rules/figure-2.ts';
-export * from './rules/handler-rule.ts';
+export * from './rules/handlers.ts';
 export * from './rules/leaders.ts';
-export * from './rules/liberties.ts';
 export * from './rules/pre-vote.ts';
 export * from './rules/safety.ts';
+export * from './rules/servers.ts';
 export * from './rules/stored-log.ts';
 export * from './rules/terms.ts';
 export * from './rules/timeouts.ts';
 export * from './rules/voters.ts';
+export * from './transition.ts';
 export * from './worlds/clusters.ts';
 export * from './worlds/domain.ts';
 export * from './worlds/script-words.ts';

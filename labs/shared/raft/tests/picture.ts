@@ -4,6 +4,7 @@
  */
 import {
   type Box,
+  type DetailedViolation,
   type DrawPicture,
   explainsDashes,
   type Json,
@@ -45,7 +46,7 @@ function logOf(view: NodeView): Log {
 const termAt = ({ entries, first }: Log, index: number): number => countOf(fieldsOf(entries[index - first]).term);
 
 /** Lab 05: each server's term and vote, and its log if the test prepared one. */
-export const elections: DrawPicture = (nodes, violation) => {
+export const elections: DrawPicture = (nodes, _sentence, violation) => {
   const logs = serversOf(nodes).map(logOf);
   const indices = indicesOf(logs, 0, violation);
   const rows = logs.map((log): PictureRow => {
@@ -73,18 +74,19 @@ export const elections: DrawPicture = (nodes, violation) => {
   };
 };
 
-/** Labs 06 and 07: entries, commit marks, snapshots and configurations. */
-export function logs(
-  nodes: readonly NodeView[],
-  violation = '',
-  _data?: unknown,
-  least = violation ? 1 : INDICES_MIN,
-): Picture {
+/**
+ * Labs 06 and 07: entries, commit marks, snapshots and configurations. A violation whose sentence has an entry such as
+ * `95@9` gives its `index` and `term` as details, and the legend then explains that notation.
+ */
+export const logs = (nodes: readonly NodeView[], _sentence: string, violation?: DetailedViolation): Picture =>
+  drawLogs(nodes, violation ? 1 : INDICES_MIN, violation);
+
+function drawLogs(nodes: readonly NodeView[], least: number, violation?: DetailedViolation): Picture {
   const all = serversOf(nodes).map(logOf);
   const indices = indicesOf(all, least, violation);
   const later = Math.max(0, ...all.map(({ last }) => last)) > (indices.at(-1) ?? 0);
   const rows = all.map((log) => {
-    const row = rowOf(log.view, boxesOf(log, indices, violation !== ''));
+    const row = rowOf(log.view, boxesOf(log, indices, violation !== undefined));
     // In a report, a row without boxes would look like an omission.
     return violation && log.last === 0
       ? { ...row, summary: [row.summary, 'empty log'].filter(Boolean).join(', ') }
@@ -92,12 +94,12 @@ export function logs(
   });
   const hasEntries = !violation || all.some(({ entries }) => entries.length > 0);
   const shows = violation ? 'starts with its term' : 'shows its term and command';
-  const [named, index, term] = /(\d+)@(\d+)/.exec(violation) ?? [];
+  const { index, term } = violation?.details ?? {};
   return {
     legend: legendOf(
       hasEntries && `An entry ${shows}${explainsDashes(rows, violation) ? `, and ${dashed}` : '.'}`,
       notationOfSets(rows, violation),
-      named !== undefined && `${named} means index ${index}, term ${term}.`,
+      index !== undefined && term !== undefined && `${index}@${term} means index ${index}, term ${term}.`,
       rows.some(({ summary }) => /^(learner|non-member)/.test(summary)) &&
         "Labels follow each server's own configuration.",
     ),
@@ -107,7 +109,7 @@ export function logs(
 }
 
 /** Explains the parts of a configuration that these rows have. */
-function notationOfSets(rows: readonly PictureRow[], violation: string): string | false {
+function notationOfSets(rows: readonly PictureRow[], violation: DetailedViolation | undefined): string | false {
   const sets = rows.flatMap(({ boxes }) =>
     boxes.flatMap(({ text, detail }) => /^\d+ \{.*/.exec(`${text} ${detail ?? ''}`) ?? []),
   );
@@ -120,7 +122,7 @@ function notationOfSets(rows: readonly PictureRow[], violation: string): string 
 
 /** Only the terms of the entries, as in Figures 7 and 8. */
 export const termsOfLogs: DrawPicture = (nodes) => {
-  const { columns, rows } = logs(nodes, '', undefined, 3);
+  const { columns, rows } = drawLogs(nodes, 3);
   return {
     legend: `An entry shows its term, and ${dashed}`,
     columns,
@@ -134,10 +136,10 @@ const dashed = "is dashed until its server's commitIndex covers it.";
 const serversOf = (nodes: readonly NodeView[]) => nodes.filter(({ role }) => role === 'server' || role === 'reference');
 
 /**
- * The last indices, unless the logs first conflict before those: then the indices around that conflict. The first index
- * that the violation names, as `index 95` or `95@9`, is always among them if a log reaches that far.
+ * The last indices, unless the logs first conflict before those: then the indices around that conflict. The index
+ * that the violation is about is always among them if a log reaches that far.
  */
-function indicesOf(all: readonly Log[], least: number, violation: string): number[] {
+function indicesOf(all: readonly Log[], least: number, violation: DetailedViolation | undefined): number[] {
   const end = Math.max(least, ...all.map(({ last }) => last));
   let from = Math.max(1, end - INDICES_MAX + 1);
   for (const [i, a] of all.entries())
@@ -147,9 +149,14 @@ function indicesOf(all: readonly Log[], least: number, violation: string): numbe
       while (index <= shared && termAt(a, index) === termAt(b, index)) index++;
       if (index <= shared) from = Math.max(1, index - 2);
     }
-  const named = Number(/(?<=\b(?:index|entry) )\d+|\d+(?=@\d)/.exec(violation)?.[0]);
+  const named = violation ? indexIn(violation) : 0;
   if (named >= 1 && named <= end && (named < from || named >= from + INDICES_MAX)) from = Math.max(1, named - 2);
   return Array.from({ length: Math.min(INDICES_MAX, end - from + 1) }, (_, i) => from + i);
+}
+
+/** The `index` among its details, or else the end of a log that an election is about. 0 if it has neither. */
+function indexIn({ details: { index, request, own } }: DetailedViolation): number {
+  return Number(index ?? (Object(request).lastLogIndex || Object(own).lastLogIndex) ?? 0);
 }
 
 function boxesOf(log: Log, indices: readonly number[], isReport: boolean): Box[] {

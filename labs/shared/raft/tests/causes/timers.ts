@@ -1,16 +1,16 @@
 /** What a failing run shows about a server's timers. Their names are the program's own, so they go by what they do. */
-import { listOf, millis, type NodeId, showMs } from '#course';
+import { listOf, millis, type NodeId, occasionOf, sentIn, showMs } from '#course';
 import { isFromLeader, isJudged } from '../protocol.ts';
-import { DRIFT, sentIn } from '../rules/handler-rule.ts';
-import { between, leadingUpTo, occasionOf, type Ran, type Run, viewOf } from './run.ts';
+import { DRIFT } from '../rules/handlers.ts';
+import type { Handler, Run } from './run.ts';
 
-interface Timer<H = Ran> {
+interface Timer<H = Handler> {
   readonly ms: number;
   readonly setIn: H;
 }
 
 /** By name: the timers that are set after these handlers of one boot. */
-export function timersAfter<H extends Pick<Ran, 'timer' | 'event'>>(handlers: readonly H[]): Map<string, Timer<H>> {
+export function timersAfter<H extends Pick<Handler, 'timer' | 'event'>>(handlers: readonly H[]): Map<string, Timer<H>> {
   const timers = new Map<string, Timer<H>>();
   for (const handler of handlers) {
     if (handler.timer !== undefined) timers.delete(handler.timer);
@@ -23,34 +23,34 @@ export function timersAfter<H extends Pick<Ran, 'timer' | 'event'>>(handlers: re
 }
 
 /** The timer whose firing ran this handler, if one did. */
-const timerBehind = (run: Run, handler: Ran): Timer | undefined =>
-  handler.timer === undefined ? undefined : timersAfter(leadingUpTo(run, handler).slice(0, -1)).get(handler.timer);
+const timerBehind = (run: Run, handler: Handler): Timer | undefined =>
+  handler.timer === undefined ? undefined : timersAfter(run.bootUpTo(handler).slice(0, -1)).get(handler.timer);
 
 const describeTimer = (name: string, { ms, setIn }: Timer): string =>
   `In #${setIn.n}, ${setIn.node} sets its timer \`${name}\` for ${showMs(millis(ms))}`;
 
-export const timesOut = (handler: Ran): boolean =>
+export const timesOut = (handler: Handler): boolean =>
   handler.timer !== undefined && (handler.before?.term !== handler.after?.term || Boolean(sentIn(handler, 'preVote')));
 
-const beats = ({ sends }: Ran): boolean => sends.some(({ message }) => isFromLeader(message));
+const beats = ({ sends }: Handler): boolean => sends.some(({ message }) => isFromLeader(message));
 
-const onlyTimerOf = (handler: Ran | undefined): string | undefined => {
+const onlyTimerOf = (handler: Handler | undefined): string | undefined => {
   const [name, ...others] = timersAfter(handler === undefined ? [] : [handler]).keys();
   return others.length === 0 ? name : undefined;
 };
 
 /** The name of a server's election timer. Undefined if the run does not show it, or the server counts ticks. */
 function electionTimerOf(run: Run, node: NodeId): string | undefined {
-  const own = run.handlers.filter((it) => it.node === node);
+  const own = run.handlersOf(node);
   const name = own.findLast(timesOut)?.timer ?? onlyTimerOf(own[0]);
-  const { heartbeatInterval = 0 } = viewOf(run, node)?.options ?? {};
-  const isTick = (it: Ran) =>
+  const { heartbeatInterval = 0 } = run.viewOf(node)?.options ?? {};
+  const isTick = (it: Handler) =>
     it.timer === name && !timesOut(it) && (timerBehind(run, it)?.ms ?? 0) <= heartbeatInterval;
   return own.some(isTick) ? undefined : name;
 }
 
 /** Why this timer did not make a server act within `limit` ms of a handler. */
-function lateTimer(run: Run, since: Ran, name: string | undefined, limit: number): string | undefined {
+function lateTimer(run: Run, since: Handler, name: string | undefined, limit: number): string | undefined {
   const { node, boot, event } = since;
   const deadline = event.at + 1000 * limit * (1 + 2 * DRIFT);
   const own = run.handlers.filter((it) => it.node === node && it.boot === boot && it.event.at <= deadline);
@@ -77,10 +77,10 @@ function lateTimer(run: Run, since: Ran, name: string | undefined, limit: number
 }
 
 export function lateElection(run: Run): string | undefined {
-  const { handlers, first, wait } = run;
+  const { first, wait } = run;
   const [node] = wait?.nodes ?? [];
-  const since = first?.node === node ? first : handlers.findLast((it) => it.node === node);
-  const options = node === undefined ? undefined : viewOf(run, node)?.options;
+  const since = first?.node === node ? first : run.handlersOf(node).at(-1);
+  const options = run.viewOf(node)?.options;
   return since && options && lateTimer(run, since, electionTimerOf(run, since.node), options.electionTimeoutMax);
 }
 
@@ -105,12 +105,14 @@ export function earlyElection(run: Run): string | undefined {
 export const lateHeartbeat =
   (limit: 'heartbeatInterval' | 'electionTimeoutMin') =>
   (run: Run): string | undefined => {
-    const { handlers, first, because } = run;
-    const options = first && viewOf(run, first.node)?.options;
+    const { first, violation } = run;
+    const options = first && run.viewOf(first.node)?.options;
     if (first === undefined || options === undefined) return undefined;
     const { node } = first;
-    const isLeftOut = ({ sends }: Ran) => !sends.some(({ to }) => because.includes(`has sent ${to} no`));
-    const rounds = handlers.filter((it) => it.node === node && it.timer !== undefined && beats(it) && !timesOut(it));
+    const receivers = violation.absent?.to;
+    const isLeftOut = ({ sends }: Handler) =>
+      receivers !== undefined && !sends.some(({ to }) => receivers.includes(to));
+    const rounds = run.handlersOf(node).filter((it) => it.timer !== undefined && beats(it) && !timesOut(it));
     const partial = rounds.find((it) => it.n > first.n && isLeftOut(it));
     if (partial !== undefined) return `In #${partial.n}, ${node} sends heartbeats, but only to other servers.`;
     return lateTimer(run, first, rounds.at(-1)?.timer, options[limit]);
@@ -138,15 +140,15 @@ export function needlessResignation({ second }: Run): string | undefined {
 
 /** Why servers that are up elect no leader, or none that lasts. */
 export function noLeader(run: Run): string | undefined {
-  const { handlers, wait } = run;
+  const { wait } = run;
   const up = wait?.nodes.filter(isJudged) ?? [];
   const idle = up.filter((node) => !wait?.timers.some((it) => it.node === node));
   if (idle.length > 0) return `At the end, no timer is set at ${listOf(idle)}.`;
   const latest = up.flatMap((node) => {
     const name = electionTimerOf(run, node);
-    const last = handlers.findLast((it) => it.node === node && timesOut(it));
+    const last = run.handlersOf(node).findLast(timesOut);
     const timer = last && timerBehind(run, last);
-    const options = viewOf(run, node)?.options;
+    const options = run.viewOf(node)?.options;
     // A server that keeps a deadline sets its timer again for just the time that is left.
     const isRemainder = timer !== undefined && timer.setIn.timer === name && !timesOut(timer.setIn);
     return name !== undefined && timer && options && !isRemainder ? { name, timer, ...options } : [];
@@ -173,7 +175,7 @@ export function lostLoyalty(run: Run): string | undefined {
   if (message === undefined || !before) return undefined;
   if (before.role === 'leader')
     return `The check for a live leader must also hold on the leader itself, for ${message.type} too.`;
-  const forgot = between(run).find((it) => it !== second && it.after?.leader === null);
+  const forgot = run.betweenFacts().find((it) => it !== second && it.after?.leader === null);
   if (forgot !== undefined && forgot !== first) return `${node} forgets its leader ${occasionOf(forgot)}.`;
   return (
     `Check that ${node} tests for a live leader on ${message.type}, before it compares the terms, and that the ` +

@@ -1,8 +1,7 @@
 /** What a failing run shows about terms, votes and their count. */
-import type { NodeId } from '#course';
+import { type NodeId, occasionOf, sentIn } from '#course';
 import { describeState, hardStateOf, isFromLeader, isJudged } from '../protocol.ts';
-import { sentIn } from '../rules/handler-rule.ts';
-import { between, leadingUpTo, occasionOf, type Ran, type Run } from './run.ts';
+import type { Handler, Run } from './run.ts';
 import { timesOut } from './timers.ts';
 
 export function missedTerm({ second }: Run): string | undefined {
@@ -34,7 +33,12 @@ export function wrongTerm({ second }: Run): string | undefined {
 type Ballot = 'voteReply' | 'preVoteReply';
 
 /** Why a message that a candidate received is not a new vote, or pre-vote, for this term. */
-function flawOf({ n, from, message }: Ran, earlier: readonly Ran[], type: Ballot, term: number): string | undefined {
+function flawOf(
+  { n, from, message }: Handler,
+  earlier: readonly Handler[],
+  type: Ballot,
+  term: number,
+): string | undefined {
   if (message?.type !== 'voteReply' && message?.type !== 'preVoteReply') return undefined;
   const reply = `the ${message.type} from ${from} in #${n}`;
   if (message.type !== type) return `${reply}, which is not a ${type}`;
@@ -45,14 +49,14 @@ function flawOf({ n, from, message }: Ran, earlier: readonly Ran[], type: Ballot
   return first && `${reply}, which repeats #${first.n}`;
 }
 
-const isVote = ({ message }: Ran, type: Ballot, term: number): boolean =>
+const isVote = ({ message }: Handler, type: Ballot, term: number): boolean =>
   message?.type === type && message.granted && (message.type === 'voteReply' ? message.term : message.asked) === term;
 
 /** What a server may have counted, if it acts in this handler on too few votes or pre-votes for this term. */
-function miscount(run: Run, wins: Ran, type: Ballot, term: number): string | undefined {
+function miscount(run: Run, wins: Handler, type: Ballot, term: number): string | undefined {
   const { node, before } = wins;
-  const own = leadingUpTo(run, wins);
-  const isInRound = (it: Ran) => it.before?.term === (type === 'voteReply' ? term : term - 1);
+  const own = run.bootUpTo(wins);
+  const isInRound = (it: Handler) => it.before?.term === (type === 'voteReply' ? term : term - 1);
   const last = flawOf(wins, own, type, term);
   // With two servers, a threshold of half is met by any reply, counted or not.
   if (last !== undefined && isInRound(wins) && run.nodes.length > 2)
@@ -70,17 +74,17 @@ function miscount(run: Run, wins: Ran, type: Ballot, term: number): string | und
   return `${node} received no other reply that it could have counted, so check its threshold in #${wins.n}. ${needs}`;
 }
 
-export function falseWin(run: Run): string | undefined {
-  const { second, because } = run;
-  const term = second?.after?.term;
-  if (second === undefined || term === undefined) return undefined;
-  if (because.includes('becomes leader')) return miscount(run, second, 'voteReply', term);
-  return `${second.node} sends the heartbeats ${occasionOf(second)}.${howDeposed(run, second)}`;
+export const falseWin = (run: Run, { term }: { readonly term: number }): string | undefined =>
+  run.second && miscount(run, run.second, 'voteReply', term);
+
+export function falseHeartbeat(run: Run): string | undefined {
+  const { second } = run;
+  return second && `${second.node} sends the heartbeats ${occasionOf(second)}.${howDeposed(run, second)}`;
 }
 
 /** Empty if the server has not led in this boot. */
-function howDeposed(run: Run, sender: Ran): string {
-  const deposed = leadingUpTo(run, sender).findLast(({ before }) => before?.role === 'leader');
+function howDeposed(run: Run, sender: Handler): string {
+  const deposed = run.bootUpTo(sender).findLast(({ before }) => before?.role === 'leader');
   if (deposed === undefined) return '';
   if (!timesOut(deposed)) return ` It stopped being leader in #${deposed.n}, and must stop its heartbeats then.`;
   return (
@@ -94,7 +98,7 @@ export function strayHeartbeat(run: Run): string | undefined {
   for (const sender of [run.second, run.first]) {
     const { before, after } = sender ?? {};
     // A handler that a crash has cut off reports no status.
-    if (sender === undefined || !after || sender.event.cut !== undefined) continue;
+    if (sender === undefined || !after || sender.isCutShort) continue;
     if (before?.role === 'leader' || after.role === 'leader') continue;
     const sent = sender.sends.find(({ message }) => isFromLeader(message) && message.term >= after.term);
     if (sent === undefined) continue;
@@ -105,14 +109,9 @@ export function strayHeartbeat(run: Run): string | undefined {
 }
 
 export function falsePreVote(run: Run): string | undefined {
-  const { second, because } = run;
+  const { second } = run;
   const { node, message, before, after } = second ?? {};
   if (second === undefined || !before || !after) return undefined;
-  if (because.includes('despite these pre-votes'))
-    return message?.type === 'preVoteReply' && message.term < before.term
-      ? `The yes in #${second.n} comes from a server whose own term is older. It must count: match it by \`asked\`.`
-      : lostPreVote(run, second);
-  if (!because.includes('with these pre-votes')) return undefined;
   if (message?.type === 'preVoteReply' && before.role === 'preCandidate')
     return miscount(run, second, 'preVoteReply', after.term);
   return (
@@ -121,8 +120,12 @@ export function falsePreVote(run: Run): string | undefined {
   );
 }
 
-function lostPreVote(run: Run, last: Ran): string {
-  const own = leadingUpTo(run, last);
+export function lostPreVote(run: Run): string | undefined {
+  const { second: last } = run;
+  if (!last?.before) return undefined;
+  if (last.message?.type === 'preVoteReply' && last.message.term < last.before.term)
+    return `The yes in #${last.n} comes from a server whose own term is older. It must count: match it by \`asked\`.`;
+  const own = run.bootUpTo(last);
   const round = own.findLast((it) => sentIn(it, 'preVote'))?.n ?? 0;
   const no = own.findLast(
     ({ n, from, message }) => n < round && from === last.from && message?.type === 'preVoteReply' && !message.granted,
@@ -158,7 +161,7 @@ export function minorityLeader(run: Run): string | undefined {
   for (const wins of [second, first]) {
     const { after } = wins ?? {};
     if (wins === undefined || after?.role !== 'leader' || 'configuration' in after) continue;
-    const voters = leadingUpTo(run, wins).flatMap((it) => (isVote(it, 'voteReply', after.term) ? it.from : []));
+    const voters = run.bootUpTo(wins).flatMap((it) => (isVote(it, 'voteReply', after.term) ? it.from : []));
     const count = new Set([wins.node, ...voters]).size;
     if (count > nodes.length / 2) continue;
     const cause = miscount(run, wins, 'voteReply', after.term) ?? '';
@@ -167,37 +170,36 @@ export function minorityLeader(run: Run): string | undefined {
   return undefined;
 }
 
-/** Follows votedFor from a server's first vote in a term to its second. */
-export function forgottenVote(run: Run): string | undefined {
-  const { first, second, because } = run;
+export const forgottenVote = (run: Run): string | undefined => lostVote(run, run.betweenFacts().slice(0, -1));
+export const erasedVote = (run: Run): string | undefined => lostVote(run, run.betweenFacts());
+
+/** Follows votedFor from a server's first vote in a term, through the handlers that may have lost it. */
+function lostVote({ first, second }: Run, suspects: readonly Handler[]): string | undefined {
   const vote = first?.after?.votedFor;
-  if (first === undefined || second === undefined || first.event.cut !== undefined) return undefined;
+  if (first === undefined || second === undefined || first.isCutShort) return undefined;
   const { node } = second;
   if (!vote) return `${node} votes in #${first.n}, but does not set votedFor.`;
-  const isErased = because.includes('erases this vote');
-  const lost = between(run).find(
-    (it) => it.event.cut === undefined && it.after?.votedFor !== vote && (it !== second || isErased),
-  );
+  const lost = suspects.find((it) => !it.isCutShort && it.after?.votedFor !== vote);
   if (lost === undefined)
     return `Before #${second.n}, ${node} still has votedFor: ${vote}, so its check of votedFor is missing or wrong.`;
-  if (lost.event.cause.kind === 'start') return `${node} no longer has its vote when it restarts in #${lost.n}.`;
+  if (lost.isBoot) return `${node} no longer has its vote when it restarts in #${lost.n}.`;
   if (lost.after?.term !== first.after?.term) return undefined;
   return `${node} drops its vote ${occasionOf(lost)}. Clear votedFor only when the term increases.`;
 }
 
-const hardStatesIn = ({ writes }: Ran) =>
+const hardStatesIn = ({ writes }: Handler) =>
   writes.flatMap(({ op, lazy }) =>
     op.kind === 'set' && op.key === 'hardState' ? { ...hardStateOf(op.value), lazy } : [],
   );
 
 /** Tells a write of hardState that is late or lazy from one that is incomplete or missing. */
 export function unstoredState(run: Run): string | undefined {
-  const { second, because } = run;
-  if (second === undefined || !second.after || !because.includes('If it crashed now')) return undefined;
+  const { second } = run;
+  if (second === undefined || !second.after) return undefined;
   const { node, after, event } = second;
   // A handler that a crash has cut off reports no status.
-  if (event.cut !== undefined) return `${node} sends in #${second.n} before it has stored its term and vote durably.`;
-  const own = leadingUpTo(run, second);
+  if (second.isCutShort) return `${node} sends in #${second.n} before it has stored its term and vote durably.`;
+  const own = run.bootUpTo(second);
   const writer = own.findLast((it) => hardStatesIn(it).length > 0);
   const written = writer && hardStatesIn(writer).at(-1);
   if (written?.currentTerm === after.term && written.votedFor === after.votedFor) {

@@ -1,52 +1,62 @@
 /** How an election starts, and when it is won (§5.2). */
-
-import type { NodeId } from '#course';
+import { causeOf, type NodeId, sentIn, typed, violationKind } from '#course';
+import type { PreVote, RequestVote } from '../../messages.ts';
 import { misreportedLog } from '../causes/logs.ts';
-import { findings } from '../causes/run.ts';
-import { falseWin, wrongTerm } from '../causes/votes.ts';
-import { describeEnd, isFromLeader, isUpToDate, type LogEnd } from '../protocol.ts';
-import { describeVotes, isQuorum } from './configurations.ts';
+import { falseHeartbeat, falseWin, wrongTerm } from '../causes/votes.ts';
+import { describeEnd, isFromLeader, isUpToDate, type LogEnd, type RaftTypes } from '../protocol.ts';
+import { type Cluster, describeVotes, isAlone, isQuorum } from './configurations.ts';
 import {
   becomesLeader,
   beginsTerm,
-  configurationIn,
+  forbiddenMessage,
   type Handler,
-  handlerRule,
   hearsLeader,
-  leftOut,
-  type Server,
-  sentIn,
-} from './handler-rule.ts';
+  messageTo,
+  wrongMessage,
+  wrongStatus,
+} from './handlers.ts';
+import { configurationIn, eachHandler, leftOut, type Server, serverWithLog, serverWithoutLog } from './servers.ts';
 import { lastEntryOf } from './stored-log.ts';
 
-export const candidateAsks = handlerRule({
+const { nodeRule } = typed<RaftTypes>();
+
+const campaignsInOldTerm = violationKind(
+  ({ node, before }: Handler) =>
+    `${node}, ${before.role} in term ${before.term}, campaigns without starting a new term.`,
+);
+
+export const candidateAsks = nodeRule({
   id: 'candidate-asks',
   class: 'liveness',
   rule: 'To start an election, a server moves to a new term and requests votes from all peers whose votes count.',
   source: 'Raft §5.2',
   cause: [
-    {
-      saying: ['without starting a new term'],
-      text: 'Increase the term in the same handler in which you become a candidate and ask for votes.',
-    },
-    ...findings(wrongTerm),
+    causeOf(
+      campaignsInOldTerm,
+      'Increase the term in the same handler in which you become a candidate and ask for votes.',
+    ),
+    wrongTerm,
   ],
   lecture: 'elections',
   goal: 'a server starts an election',
-  judge(handler, server) {
-    const { node, before, after } = handler;
-    if (!beginsTerm(handler)) {
-      const stands = after.role === 'candidate' || sentIn(handler, 'requestVote') !== undefined;
-      if (!stands || before.role === 'candidate') return false;
-      return `${node}, ${before.role} in term ${before.term}, campaigns without starting a new term.`;
-    }
-    const peer = leftOut(handler, server, 'requestVote');
-    if (peer === undefined) return true;
-    return {
-      because: `${node} goes from term ${before.term} to term ${after.term}, but does not ask ${peer} for its vote.`,
-      duty: `ask ${peer} for its vote`,
-      isDone: (later) => sentIn(later, 'requestVote', peer) !== undefined || followsLeader(later),
-    };
+  perNode: serverWithoutLog,
+  on: {
+    handled: eachHandler((handler, server) => {
+      const { node, before, after } = handler;
+      if (!beginsTerm(handler)) {
+        const stands = after.role === 'candidate' || sentIn(handler, 'requestVote') !== undefined;
+        if (!stands || before.role === 'candidate') return false;
+        return wrongStatus(handler, 'term', { above: Math.max(before.term, after.term) }, campaignsInOldTerm(handler));
+      }
+      const peer = leftOut(handler, server, 'requestVote');
+      if (peer === undefined) return true;
+      return {
+        description: `${node} goes from term ${before.term} to term ${after.term}, but does not ask ${peer} for its vote.`,
+        must: `ask ${peer} for its vote`,
+        absent: messageTo(peer, { type: 'requestVote' }),
+        isDone: (later) => sentIn(later, 'requestVote', peer) !== undefined || followsLeader(later),
+      };
+    }),
   },
 });
 
@@ -70,86 +80,133 @@ export class Answers {
   }
 }
 
-export const noVotes = ({ node }: Handler): Answers => new Answers(node);
+export const noVotes = (node: NodeId): Answers => new Answers(node);
 
 /** The votes that have reached the server in its current term, including this handler's. */
 export function countVotes(handler: Handler, server: Server<Answers>): Answers {
-  const { message, from, before, after } = handler;
-  if (after.term !== before.term) server.memory = noVotes(handler);
+  const { node, message, from, before, after } = handler;
+  if (after.term !== before.term) server.memory = noVotes(node);
   else if (message?.type === 'voteReply' && message.term === after.term && from !== null)
     server.memory.add(from, message.granted);
   return server.memory;
 }
 
-export const electedByMajority = handlerRule({
+/** The votes that have reached a candidate in its term, and the configuration in which it counts them. */
+export interface Election {
+  readonly node: NodeId;
+  readonly term: number;
+  readonly votes: readonly NodeId[];
+  readonly cluster: Cluster;
+}
+
+export const winsWithoutQuorum = violationKind(
+  ({ node, term, votes, cluster }: Election) =>
+    `${node} becomes leader of term ${term}, with these votes: ${describeVotes(votes, cluster)}.`,
+);
+
+export const electedByMajority = nodeRule({
   id: 'elected-by-majority',
   class: 'safety',
   rule: 'A server becomes leader, or sends heartbeats, only in a term in which a majority has voted for it.',
   source: 'Raft §5.2',
-  cause: findings(falseWin),
+  cause: [causeOf(winsWithoutQuorum, falseWin), falseHeartbeat],
   lecture: 'elections',
   goal: 'a candidate wins',
+  perNode: serverWithoutLog,
   memory: noVotes,
-  judge(handler, server) {
-    const { node, sends, before, after } = handler;
-    const { yes } = countVotes(handler, server);
-    const wins = becomesLeader(handler);
-    if (!wins && after.role === 'leader') return false;
-    if (!wins && !sends.some(({ message }) => isFromLeader(message) && message.term >= after.term)) return false;
-    if (before.role === 'leader' && before.term === after.term) return false;
-    const cluster = configurationIn(before, server);
-    if (isQuorum(cluster, (id) => yes.has(id))) return wins;
-    if (!wins) return `${node} is ${after.role} in term ${after.term}, which it has not won, but sends heartbeats.`;
-    return `${node} becomes leader of term ${after.term}, with these votes: ${describeVotes(yes, cluster)}.`;
+  on: {
+    handled: eachHandler((handler, server) => {
+      const { node, sends, before, after } = handler;
+      const { yes } = countVotes(handler, server);
+      const wins = becomesLeader(handler);
+      if (!wins && after.role === 'leader') return false;
+      const heartbeat = wins
+        ? undefined
+        : sends.find(({ message }) => isFromLeader(message) && message.term >= after.term);
+      if (!wins && heartbeat === undefined) return false;
+      if (before.role === 'leader' && before.term === after.term) return false;
+      const cluster = configurationIn(before, server);
+      if (isQuorum(cluster, (id) => yes.has(id))) return wins;
+      if (heartbeat !== undefined) {
+        const description = `${node} is ${after.role} in term ${after.term}, which it has not won, but sends heartbeats.`;
+        return forbiddenMessage(handler, heartbeat.message, description);
+      }
+      const election = { node, term: after.term, votes: [...yes], cluster };
+      return wrongStatus(handler, 'role', { isNot: 'leader' }, winsWithoutQuorum(election));
+    }),
   },
 });
 
-export const majorityWins = handlerRule({
+export const ignoresQuorum = violationKind(
+  ({ node, term, votes, cluster }: Election) =>
+    `${node} remains a candidate in term ${term}, with these votes: ${describeVotes(votes, cluster)}.`,
+);
+
+const waitsAlone = violationKind(
+  ({ node, term }: Election) => `${node} remains a candidate in term ${term}, although it is the only voter.`,
+);
+
+export const majorityWins = nodeRule({
   id: 'majority-wins',
   class: 'liveness',
   rule: 'A candidate for which a majority has voted becomes leader.',
   source: 'Raft §5.2',
   cause: [
-    {
-      saying: ['these votes: 1 of 1 ('],
-      text: 'In a cluster of one no reply ever arrives, so also count the votes when the election starts.',
-    },
+    causeOf(waitsAlone, 'In a cluster of one no reply ever arrives, so also count the votes when the election starts.'),
     'A vote is not counted, or the threshold is too high. Your own vote counts too.',
   ],
   lecture: 'elections',
   goal: 'a candidate wins',
+  perNode: serverWithoutLog,
   memory: noVotes,
-  judge(handler, server) {
-    const { node, before, after } = handler;
-    const { yes, binding } = countVotes(handler, server);
-    if (after.role !== 'candidate') return becomesLeader(handler);
-    const cluster = configurationIn(before, server);
-    if (!isQuorum(cluster, (id) => binding.has(id))) return false;
-    if (isQuorum(cluster, (id) => id === node))
-      return `${node} remains a candidate in term ${after.term}, although it is the only voter.`;
-    return `${node} remains a candidate in term ${after.term}, with these votes: ${describeVotes(yes, cluster)}.`;
+  on: {
+    handled: eachHandler((handler, server) => {
+      const { node, before, after } = handler;
+      const { yes, binding } = countVotes(handler, server);
+      if (after.role !== 'candidate') return becomesLeader(handler);
+      const cluster = configurationIn(before, server);
+      if (!isQuorum(cluster, (id) => binding.has(id))) return false;
+      const kind = isAlone(cluster, node) ? waitsAlone : ignoresQuorum;
+      return wrongStatus(handler, 'role', { is: 'leader' }, kind({ node, term: after.term, votes: [...yes], cluster }));
+    }),
   },
 });
 
-export const describeReport = ({ node }: Handler, end: LogEnd, sent: LogEnd & { readonly type: string }): string =>
-  `${node}'s log ${describeEnd(end)}, but its ${sent.type} says that it ${describeEnd(sent)}.`;
+const misreportsLog = violationKind(
+  ({ node, own, reported }: { node: NodeId; own: LogEnd; reported: RequestVote | PreVote }) =>
+    `${node}'s log ${describeEnd(own)}, but its ${reported.type} says that it ${describeEnd(reported)}.`,
+);
+
+/** The request that this handler sends does not say that its log ends at `own`. */
+export function wrongReport(handler: Handler, own: LogEnd, reported: RequestVote | PreVote) {
+  const field = reported.lastLogIndex === own.lastLogIndex ? 'lastLogTerm' : 'lastLogIndex';
+  return wrongMessage(
+    handler,
+    reported,
+    field,
+    { is: own[field] },
+    misreportsLog({ node: handler.node, own, reported }),
+  );
+}
 
 /** A candidate that reports less than it has only loses votes: see `freshLogAccepted`. */
-export const logReported = handlerRule({
+export const logReported = nodeRule({
   id: 'log-reported',
   class: 'safety',
   rule: 'A candidate never reports a log that is more up-to-date than the one it has.',
   source: 'Raft §5.4.1',
-  cause: findings(misreportedLog),
+  cause: [misreportedLog],
   lecture: 'the-up-to-date-rule',
   goal: 'a server with entries in its log asks for votes',
-  readsLog: true,
-  judge(handler, { log }) {
-    const { after } = handler;
-    const sent = sentIn(handler, 'requestVote');
-    // A leader needed no vote, and may have appended since asking.
-    if (sent?.term !== after.term || after.role === 'leader') return false;
-    const end = lastEntryOf(log);
-    return isUpToDate(end, sent) ? end.lastLogIndex > 0 : describeReport(handler, end, sent);
+  perNode: serverWithLog,
+  on: {
+    handled: eachHandler((handler, { log }) => {
+      const { after } = handler;
+      const sent = sentIn(handler, 'requestVote');
+      // A leader needed no vote, and may have appended since asking.
+      if (sent?.term !== after.term || after.role === 'leader') return false;
+      const end = lastEntryOf(log);
+      return isUpToDate(end, sent) ? end.lastLogIndex > 0 : wrongReport(handler, end, sent);
+    }),
   },
 });

@@ -74,7 +74,9 @@ export const describeConfiguration = (configuration: Configuration): string =>
   describeVoters(configuration) +
   (configuration.learners.length === 0 ? '' : ` with learners ${describeServers(configuration.learners)}`);
 
-export const describeVotes = (ids: ReadonlySet<NodeId>, cluster: Cluster): string =>
-  cluster.isFixed
-    ? `${ids.size} of ${cluster.voters.length} (${[...ids].join(', ')})`
+export function describeVotes(voters: Iterable<NodeId>, cluster: Cluster): string {
+  const ids = [...voters];
+  return cluster.isFixed
+    ? `${ids.length} of ${cluster.voters.length} (${ids.join(', ')})`
     : `${describeServers(ids)} of ${describeVoters(cluster)}`;
+}

@@ -1,24 +1,13 @@
 /** A leader maintains its authority with heartbeats, and a healthy cluster has a leader (§5.2). */
-
-import { millisBetween, type NodeId, Overdue, typed, Violation } from '#course';
-import { findings } from '../causes/run.ts';
+import { type Absence, millisBetween, type NodeId, Overdue, typed, Violation } from '#course';
 import { hastyRequests, lateHeartbeat, needlessResignation, noLeader } from '../causes/timers.ts';
 import { isFromLeader, majorityOf, type RaftTypes } from '../protocol.ts';
 import { isMember, isQuorum } from './configurations.ts';
-import {
-  becomesLeader,
-  configurationIn,
-  elapsed,
-  type Handler,
-  handlerRule,
-  isOverdue,
-  isWithin,
-  type Moment,
-  type Server,
-} from './handler-rule.ts';
+import { becomesLeader, elapsed, type Handler, isOverdue, isWithin, type Moment, wrongStatus } from './handlers.ts';
 import { OpenRequests } from './open-requests.ts';
+import { configurationIn, eachHandler, type Server, serverWithoutLog } from './servers.ts';
 
-const { property } = typed<RaftTypes>();
+const { nodeRule, property } = typed<RaftTypes>();
 
 export const byPeer = () => new Map<NodeId, Moment>();
 
@@ -35,10 +24,11 @@ const gapsUpTo =
     const cluster = configurationIn(after, server);
     for (const [peer, last] of sent) {
       if (!isOverdue(options[limit], last, handler, server)) continue;
-      const because =
+      const description =
         `The leader ${node} has sent ${peer} no heartbeat for ${elapsed(last, handler)}. ` +
         `Its ${limit} is ${options[limit]} ms.`;
-      return new Overdue({ nodes: [node], must: `send ${peer} a heartbeat`, since: last.ref }, because);
+      const absent: Absence = { kind: 'send', types: ['appendEntries', 'installSnapshot'], to: [peer] };
+      return new Overdue({ nodes: [node], must: `send ${peer} a heartbeat`, absent, since: last.ref }, description);
     }
     for (const { to, message } of sends) if (isFromLeader(message)) sent.set(to, handler);
     for (const peer of cluster.isFixed && before.role === 'leader' ? [] : server.cluster) {
@@ -48,16 +38,17 @@ const gapsUpTo =
     return before.role === 'leader' && isFromLeader(sends[0]?.message ?? null);
   };
 
-export const heartbeats = handlerRule({
+export const heartbeats = nodeRule({
   id: 'heartbeats',
   class: 'liveness',
   rule: 'A leader sends every other server heartbeats, never more than electionTimeoutMin apart.',
   source: 'Raft §5.2, Figure 2: leaders',
-  cause: findings(lateHeartbeat('electionTimeoutMin')),
+  cause: [lateHeartbeat('electionTimeoutMin')],
   lecture: 'heartbeats',
   goal: 'a leader repeats its heartbeat',
+  perNode: serverWithoutLog,
   memory: byPeer,
-  judge: gapsUpTo('electionTimeoutMin'),
+  on: { handled: eachHandler(gapsUpTo('electionTimeoutMin')) },
 });
 
 /** Records when each peer last answered a leader. Winning the election counts as an answer from every peer. */
@@ -79,21 +70,22 @@ export function noteAnswer(
 /** The memory for `staysLeader`. */
 export const leaderContacts = () => ({ heard: byPeer(), requests: new OpenRequests() });
 
-export const leaderStays = handlerRule({
+export const leaderStays = nodeRule({
   id: 'leader-stays',
   class: 'liveness',
   rule:
     'A leader that has heard from a majority within half of electionTimeoutMin stays leader, unless it sees a newer ' +
     'term.',
   source: 'Raft §5.2, Figure 4',
-  cause: findings(needlessResignation),
+  cause: [needlessResignation],
   lecture: 'heartbeats',
   goal: 'a leader gets an answer to a heartbeat',
+  perNode: serverWithoutLog,
   memory: leaderContacts,
-  judge: staysLeader,
+  on: { handled: eachHandler(staysLeader) },
 });
 
-export function staysLeader(handler: Handler, server: Server<ReturnType<typeof leaderContacts>>): string | boolean {
+export function staysLeader(handler: Handler, server: Server<ReturnType<typeof leaderContacts>>): Violation | boolean {
   const { node, message, before, after } = handler;
   const { heard, requests } = server.memory;
   const isAwaited = requests.follow(handler);
@@ -109,10 +101,12 @@ export function staysLeader(handler: Handler, server: Server<ReturnType<typeof l
     return last !== undefined && isWithin(server.options.electionTimeoutMin / 2, last, handler, server);
   };
   if (!isQuorum(configurationIn(after, server), (id) => id === node || isHeard(id))) return false;
-  return (
+  const description =
     `${node} leads term ${before.term} and has just heard from a majority, yet it becomes ${after.role} in ` +
-    `term ${after.term}.`
-  );
+    `term ${after.term}.`;
+  return after.term === before.term
+    ? wrongStatus(handler, 'role', { is: 'leader' }, description)
+    : wrongStatus(handler, 'term', { is: before.term }, description);
 }
 
 /** The maximum number of requests to one server in `INTERVALS` heartbeat intervals of one term. */
@@ -131,33 +125,37 @@ const messageRate = {
   goal: 'a leader repeats its heartbeat',
 } as const;
 
-export const heartbeatsOnTime = handlerRule({
+export const heartbeatsOnTime = nodeRule({
   ...messageRate,
-  cause: findings(lateHeartbeat('heartbeatInterval')),
+  cause: [lateHeartbeat('heartbeatInterval')],
+  perNode: serverWithoutLog,
   memory: byPeer,
-  judge: gapsUpTo('heartbeatInterval'),
+  on: { handled: eachHandler(gapsUpTo('heartbeatInterval')) },
 });
 
-export const fewMessages = handlerRule({
+export const fewMessages = nodeRule({
   ...messageRate,
-  cause: findings(hastyRequests),
+  cause: [hastyRequests],
+  perNode: serverWithoutLog,
   memory: () => new Map<NodeId, Moment[]>(),
-  judge(handler, { memory, options }) {
-    const { node, before, after, sends, at, ref } = handler;
-    if (after.term !== before.term) memory.clear();
-    for (const { to, message } of sends) {
-      const isHeartbeat = message.type === 'appendEntries' && message.entries.length === 0;
-      if (!isHeartbeat && message.type !== 'requestVote' && message.type !== 'preVote') continue;
-      const sent = memory.get(to) ?? [];
-      memory.set(to, sent);
-      const first = sent.push(handler) > REQUESTS_MAX ? sent.shift() : undefined;
-      if (first === undefined || millisBetween(first.at, at) >= INTERVALS * options.heartbeatInterval) continue;
-      const because =
-        `${node} sends ${to} ${REQUESTS_MAX + 1} requests in ${elapsed(first, handler)}. ` +
-        `Its heartbeat interval is ${options.heartbeatInterval} ms.`;
-      return new Violation({ facts: [first.ref, ref] }, because);
-    }
-    return before.role === 'leader' && isFromLeader(sends[0]?.message ?? null);
+  on: {
+    handled: eachHandler((handler, { memory, options }) => {
+      const { node, before, after, sends, at, ref } = handler;
+      if (after.term !== before.term) memory.clear();
+      for (const { to, message } of sends) {
+        const isHeartbeat = message.type === 'appendEntries' && message.entries.length === 0;
+        if (!isHeartbeat && message.type !== 'requestVote' && message.type !== 'preVote') continue;
+        const sent = memory.get(to) ?? [];
+        memory.set(to, sent);
+        const first = sent.push(handler) > REQUESTS_MAX ? sent.shift() : undefined;
+        if (first === undefined || millisBetween(first.at, at) >= INTERVALS * options.heartbeatInterval) continue;
+        const description =
+          `${node} sends ${to} ${REQUESTS_MAX + 1} requests in ${elapsed(first, handler)}. ` +
+          `Its heartbeat interval is ${options.heartbeatInterval} ms.`;
+        return new Violation({ facts: [first.ref, ref], subject: { kind: 'send', matching: message } }, description);
+      }
+      return before.role === 'leader' && isFromLeader(sends[0]?.message ?? null);
+    }),
   },
 });
 
@@ -178,7 +176,7 @@ export const leaderInTheEnd = property<{ readonly majority: number; readonly up:
     'election timeouts.',
   source: 'Raft §5.2, §5.6',
   cause: [
-    ...findings(noLeader),
+    noLeader,
     { unless: ['message requestVote', 'message preVote'], text: 'No server ever asks for a vote.' },
     { when: ['message requestVote'], unless: ['message voteReply'], text: 'No server ever answers a requestVote.' },
   ],
@@ -198,7 +196,10 @@ export const leaderInTheEnd = property<{ readonly majority: number; readonly up:
   missing({ majority, up }) {
     if (up.size < majority || isSettled([...up.values()])) return undefined;
     const all = [...up].map(([node, it]) => `${node} is ${it?.role} in term ${it?.term}`);
-    const because = `At the end, ${all.sort().join(', ')}.`;
-    return new Overdue({ nodes: [...up.keys()].sort(), must: 'agree on a leader', since: 'last-fault' }, because);
+    const description = `At the end, ${all.sort().join(', ')}.`;
+    const hasLeader = [...up.values()].some((it) => it?.role === 'leader');
+    const absent: Absence = { kind: 'status', pattern: { role: hasLeader ? 'follower' : 'leader' } };
+    const nodes = [...up.keys()].sort();
+    return new Overdue({ nodes, must: 'agree on a leader', absent, since: 'last-fault' }, description);
   },
 });

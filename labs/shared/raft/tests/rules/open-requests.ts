@@ -1,5 +1,5 @@
 import type { NodeId } from '#course';
-import type { Handler } from './handler-rule.ts';
+import type { Handler } from './handlers.ts';
 
 /**
  * The requests that a leader has sent in its term, and that have no reply yet. Like the caller of an RPC, it may drop

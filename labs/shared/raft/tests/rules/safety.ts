@@ -1,9 +1,24 @@
 /** Safety properties that span servers and crashes. They look at single effects, so model checks can use them too. */
-
-import { type Facts, type NodeId, type PropertyContext, type Ref, typed, Violation } from '#course';
+import {
+  causeOf,
+  type Facts,
+  type NodeId,
+  type PropertyContext,
+  type Ref,
+  type Subject,
+  typed,
+  Violation,
+  violationKind,
+} from '#course';
 import type { HardState } from '../../messages.ts';
-import { findings } from '../causes/run.ts';
-import { forgottenVote, minorityLeader, secondVote, strayHeartbeat, unstoredState } from '../causes/votes.ts';
+import {
+  erasedVote,
+  forgottenVote,
+  minorityLeader,
+  secondVote,
+  strayHeartbeat,
+  unstoredState,
+} from '../causes/votes.ts';
 import {
   describeState,
   hardStateOf,
@@ -17,16 +32,27 @@ import { figure2 } from './figure-2.ts';
 
 const { property } = typed<RaftTypes>();
 
+/** A fact in which a server acts on its term or its vote. */
+type Act = Facts<RaftTypes>['send' | 'status'];
+
+/** A message that should not have been sent, or a status that should not have said `leader`. */
+const subjectOf = (fact: Act): Subject =>
+  'message' in fact ? { kind: 'send' } : { kind: 'status', path: ['role'], expected: { isNot: 'leader' } };
+
 interface Leaders {
   [term: number]: { readonly node: NodeId; readonly ref: Ref };
 }
 
 /** A server that sends heartbeats acts as leader, whatever its status says. */
-function leads(leaders: Leaders, { node, ref }: Facts['crash'], term: number): Leaders | Violation {
+function leads(leaders: Leaders, fact: Act, term: number): Leaders | Violation {
+  const { node, ref } = fact;
   leaders[term] ??= { node, ref };
   const first = leaders[term];
   if (first.node === node) return leaders;
-  return new Violation({ facts: [first.ref, ref] }, `${first.node} and ${node} both act as leader of term ${term}.`);
+  return new Violation(
+    { facts: [first.ref, ref], subject: subjectOf(fact), nodes: [first.node, node] },
+    `${first.node} and ${node} both act as leader of term ${term}.`,
+  );
 }
 
 export const electionSafety = property<Leaders>({
@@ -36,7 +62,9 @@ export const electionSafety = property<Leaders>({
   rule: 'At most one leader is elected per term.',
   source: 'Raft §5.2, Figure 3',
   cause: [
-    ...findings(strayHeartbeat, secondVote, minorityLeader),
+    strayHeartbeat,
+    secondVote,
+    minorityLeader,
     'Any two majorities have a server in common, so either a server voted twice in this term, or one of the two ' +
       'leaders had no majority. Count the votes that reached each of them.',
   ],
@@ -79,30 +107,50 @@ interface Votes {
   exercised: boolean;
 }
 
-/** Completes "it …" for each kind of fact in which a server can vote for itself. */
+/** `node` had voted for `candidate` in this term. */
+interface Vote {
+  readonly node: NodeId;
+  readonly term: number;
+  readonly candidate: NodeId | null;
+}
+
+const describeVote = ({ node, term, candidate }: Vote): string =>
+  candidate === node
+    ? `${node} acted as leader of term ${term}, which counts as a vote for itself.`
+    : `${node} voted for ${candidate} in term ${term}.`;
+
+/** Completes "it …" for each kind of effect with which a server can vote for itself. */
 const ownVotes = {
   send: 'sends a heartbeat, which counts as a vote for itself',
   status: 'leads',
   write: 'stores a vote for itself',
 };
 
+const erasesVote = violationKind((vote: Vote) => `${describeVote(vote)} In the same term it erases this vote.`);
+const votesTwice = violationKind(
+  ({ other, by, ...vote }: Vote & { readonly other: NodeId; readonly by: keyof typeof ownVotes }) =>
+    `${describeVote(vote)} In the same term it ${other === vote.node ? ownVotes[by] : `votes for ${other}`}.`,
+);
+
 /** Once a term has a leader, only the votes for that leader keep another server from winning it. */
-function changedVote({ latest, leaders }: Votes, { node, ref }: Facts['crash'], now: HardState, ownVote: string) {
-  const vote = latest[node];
-  const { currentTerm, votedFor } = now;
-  if (vote?.currentTerm !== currentTerm || vote.votedFor === votedFor) return undefined;
-  if ((leaders[currentTerm] ?? vote.votedFor) !== vote.votedFor) return undefined;
-  const then = votedFor === null ? 'erases this vote' : votedFor === node ? ownVote : `votes for ${votedFor}`;
-  const did =
-    vote.votedFor === node
-      ? `acted as leader of term ${currentTerm}, which counts as a vote for itself`
-      : `voted for ${vote.votedFor} in term ${currentTerm}`;
-  return new Violation({ facts: [vote.ref, ref] }, `${node} ${did}. In the same term it ${then}.`);
+function changedVote({ latest, leaders }: Votes, fact: Act | Facts['write'], now: HardState): Violation | undefined {
+  const { node, ref } = fact;
+  const earlier = latest[node];
+  const { currentTerm: term, votedFor: other } = now;
+  if (earlier?.currentTerm !== term || earlier.votedFor === other) return undefined;
+  const candidate = earlier.votedFor;
+  if ((leaders[term] ?? candidate) !== candidate) return undefined;
+  const by = 'op' in fact ? 'write' : 'message' in fact ? 'send' : 'status';
+  const subject: Subject =
+    'op' in fact ? { kind: 'write', path: ['value', 'votedFor'], expected: { is: candidate } } : subjectOf(fact);
+  const vote = { node, term, candidate };
+  const description = other === null ? erasesVote(vote) : votesTwice({ ...vote, other, by });
+  return new Violation({ facts: [earlier.ref, ref], subject }, description);
 }
 
-function casts(votes: Votes, fact: Facts['crash'], currentTerm: number, votedFor: NodeId, ownVote: string) {
+function casts(votes: Votes, fact: Act, currentTerm: number, votedFor: NodeId) {
   const { node, ref } = fact;
-  const changed = changedVote(votes, fact, { currentTerm, votedFor }, ownVote);
+  const changed = changedVote(votes, fact, { currentTerm, votedFor });
   if (votedFor === node) votes.leaders[currentTerm] ??= node;
   if (!isJudged(node)) return votes;
   votes.exercised ||= votedFor !== node;
@@ -115,20 +163,23 @@ export const oneVotePerTerm = property<Votes>({
   class: 'safety',
   rule: 'A server’s vote counts for at most one candidate per term, including itself, and is kept while it counts.',
   source: 'Raft §5.2',
-  cause: findings(strayHeartbeat, forgottenVote),
+  cause: [
+    causeOf([votesTwice, erasesVote], strayHeartbeat),
+    causeOf(votesTwice, forgottenVote),
+    causeOf(erasesVote, erasedVote),
+  ],
   lecture: 'votes',
   kind: 'always',
   initial: () => ({ latest: {}, leaders: {}, exercised: false }),
   on: {
     send(votes, fact) {
       const votedFor = voteIn(fact);
-      return votedFor === undefined ? votes : casts(votes, fact, fact.message.term, votedFor, ownVotes.send);
+      return votedFor === undefined ? votes : casts(votes, fact, fact.message.term, votedFor);
     },
-    status: (votes, fact) =>
-      fact.after?.role === 'leader' ? casts(votes, fact, fact.after.term, fact.node, ownVotes.status) : votes,
+    status: (votes, fact) => (fact.after?.role === 'leader' ? casts(votes, fact, fact.after.term, fact.node) : votes),
     write(votes, fact) {
       const stored = written(fact);
-      return (stored && changedVote(votes, fact, stored, ownVotes.write)) ?? votes;
+      return (stored && changedVote(votes, fact, stored)) ?? votes;
     },
   },
   goal: 'a server votes for another server',
@@ -136,13 +187,13 @@ export const oneVotePerTerm = property<Votes>({
 });
 
 interface Disks {
-  /** `durable` is what a crash leaves; `latest` differs from it after a lazy write. */
-  readonly disks: { readonly [node: NodeId]: { durable: HardState; latest: HardState } };
+  /** `durable` is what a crash leaves; `latest` differs from it after a lazy write. `ref`: the last write, or 0. */
+  readonly disks: { readonly [node: NodeId]: { durable: HardState; latest: HardState; ref: Ref } };
   exercised: boolean;
 }
 
 function preparedDisks(context: PropertyContext<RaftTypes>): Disks {
-  const disk = (stored: HardState) => ({ durable: stored, latest: stored });
+  const disk = (stored: HardState) => ({ durable: stored, latest: stored, ref: 0 });
   const disks = context.nodes.filter(isJudged).map((node) => [node, disk(preparedState(context, node))]);
   return { disks: Object.fromEntries(disks), exercised: false };
 }
@@ -150,7 +201,11 @@ function preparedDisks(context: PropertyContext<RaftTypes>): Disks {
 function write(state: Disks, fact: Facts['write']): Disks {
   const disk = state.disks[fact.node];
   if (disk === undefined) return state;
-  disk.latest = written(fact) ?? disk.latest;
+  const stored = written(fact);
+  if (stored !== undefined) {
+    disk.latest = stored;
+    disk.ref = fact.ref;
+  }
   if (!fact.lazy) disk.durable = disk.latest;
   return state;
 }
@@ -161,14 +216,42 @@ function crash(state: Disks, { node }: Facts['crash']): Disks {
   return state;
 }
 
-/** A violation unless the term, and the vote if there is one, would survive a crash. `does`: what relies on them. */
-function relies(state: Disks, { node, ref }: Facts['crash'], does: string, term: number, vote?: NodeId) {
-  const durable = state.disks[node]?.durable;
-  if (durable === undefined || term < durable.currentTerm) return state;
-  if (term === durable.currentTerm && (vote === undefined || vote === durable.votedFor)) return state;
-  const after = `If it crashed now, its hardState would contain ${describeState(durable)}.`;
-  return new Violation({ facts: [ref] }, `${node} ${does} in term ${term}. ${after}`);
+/** Completes "s1 …". */
+function describeAct(fact: Act): string {
+  if (!('message' in fact)) return 'leads';
+  const { to, message } = fact;
+  if (message.type === 'voteReply' && message.granted) return `votes for ${to}`;
+  return message.type === 'appendReply' && message.success
+    ? `answers ${to} with success: true`
+    : `sends ${message.type}`;
 }
+
+const reliesOnUnstored = violationKind(
+  ({ fact, term, durable }: { fact: Act; term: number; durable: HardState }) =>
+    `${fact.node} ${describeAct(fact)} in term ${term}. ` +
+    `If it crashed now, its hardState would contain ${describeState(durable)}.`,
+);
+
+/** A violation unless the term on which this fact relies, and the vote if there is one, would survive a crash. */
+function relies(state: Disks, fact: Act, term: number, vote?: NodeId) {
+  const disk = state.disks[fact.node];
+  if (disk === undefined || term < disk.durable.currentTerm) return state;
+  const { durable, ref } = disk;
+  if (term === durable.currentTerm && (vote === undefined || vote === durable.votedFor)) return state;
+  return new Violation(
+    { facts: [fact.ref], subject: subjectOf(fact), effects: [ref] },
+    reliesOnUnstored({ fact, term, durable }),
+  );
+}
+
+const bootsWithLess = violationKind(
+  ({ node, has, stored }: { node: NodeId; has: HardState; stored: HardState }) =>
+    `${node} boots with ${describeState(has)}, but its hardState contains ${describeState(stored)}.`,
+);
+const storesOlderTerm = violationKind(
+  ({ node, before, durable }: { node: NodeId; before: number; durable: HardState }) =>
+    `${node} had stored term ${before}, but replaces it with ${describeState(durable)}.`,
+);
 
 export const survivesCrashes = property<Disks>({
   id: 'survives-crashes',
@@ -176,15 +259,10 @@ export const survivesCrashes = property<Disks>({
   rule: 'A server’s term and vote are in stable storage before it says yes or leads, and it restores both at boot.',
   source: 'Raft, Figure 2: persistent state',
   cause: [
-    {
-      saying: ['boots with'],
-      text: 'onStart must read both currentTerm and votedFor from hardState, and use them unchanged.',
-    },
-    {
-      saying: ['but replaces it with'],
-      text: 'Write hardState as { currentTerm, votedFor }, and only after you have read it at boot.',
-    },
-    ...findings(strayHeartbeat, unstoredState),
+    causeOf(bootsWithLess, 'onStart must read both currentTerm and votedFor from hardState, and use them unchanged.'),
+    causeOf(storesOlderTerm, 'Write hardState as { currentTerm, votedFor }, and only after you have read it at boot.'),
+    causeOf(reliesOnUnstored, strayHeartbeat),
+    causeOf(reliesOnUnstored, unstoredState),
   ],
   lecture: 'stable-storage',
   kind: 'always',
@@ -193,33 +271,37 @@ export const survivesCrashes = property<Disks>({
     write(state, fact) {
       const { node, ref } = fact;
       const before = state.disks[node]?.durable.currentTerm ?? 0;
-      const durable = write(state, fact).disks[node]?.durable;
-      if (durable === undefined || durable.currentTerm >= before) return state;
-      const because = `${node} had stored term ${before}, but replaces it with ${describeState(durable)}.`;
-      return new Violation({ facts: [ref] }, because);
+      const disk = write(state, fact).disks[node];
+      if (disk === undefined || disk.durable.currentTerm >= before) return state;
+      const subject: Subject = {
+        kind: 'write',
+        in: disk.ref,
+        path: ['value', 'currentTerm'],
+        expected: { atLeast: before },
+      };
+      return new Violation({ facts: [ref], subject }, storesOlderTerm({ node, before, durable: disk.durable }));
     },
     crash,
     send(state, fact) {
       const { node, to, message } = fact;
-      if (isFromLeader(message)) return relies(state, fact, `sends ${message.type}`, message.term, node);
+      if (isFromLeader(message)) return relies(state, fact, message.term, node);
       if (!isYes(message)) return state;
-      if (message.type === 'voteReply') return relies(state, fact, `votes for ${to}`, message.term, to);
-      const does = message.type === 'appendReply' ? `answers ${to} with success: true` : `sends ${message.type}`;
-      return relies(state, fact, does, message.term);
+      return relies(state, fact, message.term, message.type === 'voteReply' ? to : undefined);
     },
     status(state, fact) {
       const { node, ref, before, after: status } = fact;
-      if (status?.role === 'leader') return relies(state, fact, 'leads', status.term, node);
+      if (status?.role === 'leader') return relies(state, fact, status.term, node);
       const stored = state.disks[node]?.latest;
       if (before !== null || status === null || stored === undefined) return state;
       state.exercised ||= stored.votedFor !== null;
       if (status.term > stored.currentTerm) return state;
       if (status.term === stored.currentTerm && status.votedFor === (stored.votedFor ?? status.votedFor)) return state;
-      const has = describeState({ currentTerm: status.term, votedFor: status.votedFor });
-      return new Violation(
-        { facts: [ref] },
-        `${node} boots with ${has}, but its hardState contains ${describeState(stored)}.`,
-      );
+      const has = { currentTerm: status.term, votedFor: status.votedFor };
+      const subject: Subject =
+        status.term < stored.currentTerm
+          ? { kind: 'status', path: ['term'], expected: { is: stored.currentTerm } }
+          : { kind: 'status', path: ['votedFor'], expected: { is: stored.votedFor } };
+      return new Violation({ facts: [ref], subject }, bootsWithLess({ node, has, stored }));
     },
   },
   goal: 'a server boots with a vote in its storage',
@@ -229,7 +311,7 @@ export const survivesCrashes = property<Disks>({
 /** A request or a refusal promises nothing, so it does no harm if a crash erases the term that it has revealed. */
 export const termStoredFirst = property<Disks>({
   ...figure2,
-  cause: findings(unstoredState),
+  cause: [causeOf(reliesOnUnstored, unstoredState)],
   lecture: 'stable-storage',
   kind: 'always',
   initial: preparedDisks,
@@ -240,7 +322,7 @@ export const termStoredFirst = property<Disks>({
       const { message } = fact;
       if (message.type === 'preVote' || isFromLeader(message) || isYes(message)) return state;
       state.exercised = true;
-      return relies(state, fact, `sends ${message.type}`, message.term);
+      return relies(state, fact, message.term);
     },
   },
   goal: 'a server sends a request or a refusal',

@@ -1,26 +1,29 @@
 /** The election timer: what must reset it, what must not, and how long it runs (§5.2). */
-
-import { millisBetween, Overdue, type Rule, Violation } from '#course';
-import { findings } from '../causes/run.ts';
+import { type Absence, millisBetween, Overdue, type Rule, type Subject, sentIn, typed, Violation } from '#course';
 import { earlyElection, lateElection } from '../causes/timers.ts';
+import type { RaftTypes } from '../protocol.ts';
 import { isAlone, isVoter } from './configurations.ts';
 import {
   beginsTerm,
-  configurationIn,
   describeHearing,
   elapsed,
   grantsVote,
   type Handler,
-  handlerRule,
   hearsLeader,
   isOverdue,
   isWithin,
-  type Server,
-  sentIn,
-} from './handler-rule.ts';
+  messageTo,
+} from './handlers.ts';
+import { configurationIn, eachHandler, type Server, serverWithoutLog } from './servers.ts';
+
+const { nodeRule } = typed<RaftTypes>();
 
 /** The last handler that reset the timer, and what the server did there. */
 const reset = (handler: Handler, did: string) => ({ handler, did });
+type Reset = ReturnType<typeof reset>;
+
+/** A rule's memory, until the boot handler resets the timer for the first time. */
+const notBooted = (): Reset | null => null;
 
 /** Why Figure 2 resets the timer in this handler, if it does. */
 function reasonToReset(handler: Handler): string | undefined {
@@ -48,25 +51,32 @@ export const electionTimer: Rule = {
   lecture: 'timeouts',
 };
 
-export const noEarlyElection = handlerRule({
+export const noEarlyElection = nodeRule({
   ...electionTimer,
-  cause: findings(earlyElection),
+  cause: [earlyElection],
   goal: 'a server times out after it has heard from a leader',
-  memory: (boot) => reset(boot, 'booted'),
-  judge(handler, server) {
-    const { node, message, before, after, ref } = handler;
-    const { handler: since, did } = server.memory;
-    const reason = reasonToReset(handler);
-    const votesAgain = message?.type === 'requestVote' && before.term === after.term && before.votedFor !== null;
-    if (reason !== undefined && !votesAgain) server.memory = reset(handler, reason);
-    if (!timesOut(handler) || message?.type === 'timeoutNow') return false;
-    if (isAlone(configurationIn(before, server), node)) return false;
-    const { electionTimeoutMin } = server.options;
-    if (!isWithin(electionTimeoutMin, since, handler, server)) return server.contact !== null;
-    const because =
-      `${node} times out ${elapsed(since, handler)} after it ${did}. ` +
-      `Its shortest timeout is ${electionTimeoutMin} ms.`;
-    return new Violation({ facts: [since.ref, ref] }, because);
+  perNode: serverWithoutLog,
+  memory: notBooted,
+  on: {
+    handled: eachHandler((handler, server) => {
+      server.memory ??= reset(handler, 'booted');
+      const { node, message, before, after, ref } = handler;
+      const { handler: since, did } = server.memory;
+      const reason = reasonToReset(handler);
+      const votesAgain = message?.type === 'requestVote' && before.term === after.term && before.votedFor !== null;
+      if (reason !== undefined && !votesAgain) server.memory = reset(handler, reason);
+      if (!timesOut(handler) || message?.type === 'timeoutNow') return false;
+      if (isAlone(configurationIn(before, server), node)) return false;
+      const { electionTimeoutMin } = server.options;
+      if (!isWithin(electionTimeoutMin, since, handler, server)) return server.contact !== null;
+      const description =
+        `${node} times out ${elapsed(since, handler)} after it ${did}. ` +
+        `Its shortest timeout is ${electionTimeoutMin} ms.`;
+      const subject: Subject = beginsTerm(handler)
+        ? { kind: 'status', path: ['term'], expected: { is: before.term } }
+        : { kind: 'send', matching: { type: 'preVote' } };
+      return new Violation({ facts: [since.ref, ref], subject }, description);
+    }),
   },
 });
 
@@ -78,7 +88,11 @@ function excuseToReset(handler: Handler): string | undefined {
   return after.term > before.term ? 'saw a newer term' : undefined;
 }
 
-type Reset = ReturnType<typeof reset>;
+/** What shows that a server has timed out. */
+export function electionStart({ node, before }: Handler, server: Server): Absence {
+  if (isAlone(configurationIn(before, server), node)) return { kind: 'status', pattern: { role: 'leader' } };
+  return messageTo(null, { type: server.options.preVote ? 'preVote' : 'requestVote' });
+}
 
 /** A violation if the server should have timed out by now. `timeouts`: how many of its longest ones it may take. */
 function lateSince({ handler: since, did }: Reset, handler: Handler, server: Server, timeouts = 1) {
@@ -86,66 +100,83 @@ function lateSince({ handler: since, did }: Reset, handler: Handler, server: Ser
   const { electionTimeoutMax } = server.options;
   if (before.role === 'leader' || !isOverdue(timeouts * electionTimeoutMax, since, handler, server)) return undefined;
   if (!isVoter(configurationIn(before, server), node)) return undefined;
-  const because =
+  const description =
     `${node} ${did}, and then did not start an election for ${elapsed(since, handler)}. ` +
     `Its longest timeout is ${electionTimeoutMax} ms.`;
-  const awaited = { nodes: [node], must: 'start an election', since: since.ref };
-  return new Overdue(timesOut(handler) ? { ...awaited, until: handler.ref } : awaited, because);
+  const awaited = {
+    nodes: [node],
+    must: 'start an election',
+    absent: electionStart(handler, server),
+    since: since.ref,
+  };
+  return new Overdue(timesOut(handler) ? { ...awaited, until: handler.ref } : awaited, description);
 }
 
-export const noLateElection = handlerRule({
+export const noLateElection = nodeRule({
   ...electionTimer,
-  cause: findings(lateElection),
+  cause: [lateElection],
   goal: 'a server times out after it has heard from a leader',
-  memory: (boot) => reset(boot, 'booted'),
-  judge(handler, server) {
-    const late = lateSince(server.memory, handler, server);
-    const reason = reasonToReset(handler) ?? excuseToReset(handler);
-    if (reason !== undefined) server.memory = reset(handler, reason);
-    return late ?? (timesOut(handler) && server.contact !== null);
+  perNode: serverWithoutLog,
+  memory: notBooted,
+  on: {
+    handled: eachHandler((handler, server) => {
+      server.memory ??= reset(handler, 'booted');
+      const late = lateSince(server.memory, handler, server);
+      const reason = reasonToReset(handler) ?? excuseToReset(handler);
+      if (reason !== undefined) server.memory = reset(handler, reason);
+      return late ?? (timesOut(handler) && server.contact !== null);
+    }),
   },
 });
 
 /** etcd does restart its timer here. That only slows elections down, which Figure 16 measures. */
-export const refusalKeepsTimer = handlerRule({
+export const refusalKeepsTimer = nodeRule({
   id: 'refusal-keeps-timer',
   class: 'cost',
   rule: 'A follower that refuses a vote keeps its election timer running, even in a newer term.',
   source: 'Raft, Figure 2: followers',
-  cause: findings(lateElection),
+  cause: [lateElection],
   lecture: 'timeouts',
   goal: 'a follower refuses a candidate with a newer term, and then times out',
-  memory: (boot) => ({ ...reset(boot, 'booted'), hasRefused: false }),
-  judge(handler, server) {
-    const { message, before, after } = handler;
-    const { memory } = server;
-    const late = memory.hasRefused ? lateSince(memory, handler, server) : undefined;
-    const refuses = message?.type === 'requestVote' && before.role === 'follower' && after.term > before.term;
-    const reason = reasonToReset(handler) ?? (refuses ? undefined : excuseToReset(handler));
-    if (reason !== undefined) server.memory = { ...reset(handler, reason), hasRefused: false };
-    else memory.hasRefused ||= refuses;
-    return late ?? (memory.hasRefused && timesOut(handler));
+  perNode: serverWithoutLog,
+  memory: (): (Reset & { hasRefused: boolean }) | null => null,
+  on: {
+    handled: eachHandler((handler, server) => {
+      server.memory ??= { ...reset(handler, 'booted'), hasRefused: false };
+      const { message, before, after } = handler;
+      const { memory } = server;
+      const late = memory.hasRefused ? lateSince(memory, handler, server) : undefined;
+      const refuses = message?.type === 'requestVote' && before.role === 'follower' && after.term > before.term;
+      const reason = reasonToReset(handler) ?? (refuses ? undefined : excuseToReset(handler));
+      if (reason !== undefined) server.memory = { ...reset(handler, reason), hasRefused: false };
+      else memory.hasRefused ||= refuses;
+      return late ?? (memory.hasRefused && timesOut(handler));
+    }),
   },
 });
 
 /** After this many of its longest timeouts, a server is taken to have no timer at all. */
 export const SILENCE = 10;
 
-export const electionStarts = handlerRule({
+export const electionStarts = nodeRule({
   id: 'election-starts',
   class: 'liveness',
   rule: `A server that is not the leader and hears nothing starts an election within ${SILENCE} × electionTimeoutMax.`,
   source: 'Raft §5.2, Figure 2: followers',
-  cause: findings(lateElection),
+  cause: [lateElection],
   lecture: 'timeouts',
   goal: 'a server times out after it has heard from a leader',
-  memory: (boot) => reset(boot, 'booted'),
-  judge(handler, server) {
-    const late = lateSince(server.memory, handler, server, SILENCE);
-    if (handler.message !== null) server.memory = reset(handler, 'received its last message');
-    else if (handler.before.role === 'leader') server.memory = reset(handler, 'was leader');
-    else if (timesOut(handler)) server.memory = reset(handler, 'timed out');
-    return late ?? (timesOut(handler) && server.contact !== null);
+  perNode: serverWithoutLog,
+  memory: notBooted,
+  on: {
+    handled: eachHandler((handler, server) => {
+      server.memory ??= reset(handler, 'booted');
+      const late = lateSince(server.memory, handler, server, SILENCE);
+      if (handler.message !== null) server.memory = reset(handler, 'received its last message');
+      else if (handler.before.role === 'leader') server.memory = reset(handler, 'was leader');
+      else if (timesOut(handler)) server.memory = reset(handler, 'timed out');
+      return late ?? (timesOut(handler) && server.contact !== null);
+    }),
   },
 });
 
@@ -154,23 +185,26 @@ export const DRAWS = 32;
 
 /** Judges the shortest and the longest of a server's first `DRAWS` timeouts, which nothing may interrupt. */
 const spread = (rule: Rule, isEnough: (least: number, most: number, options: Server['options']) => boolean) =>
-  handlerRule({
+  nodeRule({
     ...rule,
     goal: `a server starts ${DRAWS} elections in a row`,
+    perNode: serverWithoutLog,
     memory: (): { last: Handler | null; timeouts: number[] } => ({ last: null, timeouts: [] }),
-    judge(handler, { memory, options }) {
-      if (!timesOut(handler)) return false;
-      const { timeouts } = memory;
-      if (memory.last !== null) timeouts.push(Math.round(millisBetween(memory.last.at, handler.at)));
-      memory.last = handler;
-      if (timeouts.length !== DRAWS) return false;
-      const least = Math.min(...timeouts);
-      const most = Math.max(...timeouts);
-      return (
-        isEnough(least, most, options) ||
-        `The ${DRAWS} intervals between the timeouts of ${handler.node} all lie between ${least} and ${most} ms. ` +
-          `Its range is ${options.electionTimeoutMin} to ${options.electionTimeoutMax} ms.`
-      );
+    on: {
+      handled: eachHandler((handler, { memory, options }) => {
+        if (!timesOut(handler)) return false;
+        const { timeouts } = memory;
+        if (memory.last !== null) timeouts.push(Math.round(millisBetween(memory.last.at, handler.at)));
+        memory.last = handler;
+        if (timeouts.length !== DRAWS) return false;
+        const least = Math.min(...timeouts);
+        const most = Math.max(...timeouts);
+        if (isEnough(least, most, options)) return true;
+        const description =
+          `The ${DRAWS} intervals between the timeouts of ${handler.node} all lie between ${least} and ${most} ms. ` +
+          `Its range is ${options.electionTimeoutMin} to ${options.electionTimeoutMax} ms.`;
+        return new Violation({ facts: [handler.ref], subject: { kind: 'set-timer', path: ['ms'] } }, description);
+      }),
     },
   });
 

@@ -18,7 +18,7 @@ import {
 } from '#course';
 import type { ElectionOptions, Entry } from '../../messages.ts';
 import { isJudged, majorityOf, type RaftTypes } from '../protocol.ts';
-import { DRIFT } from '../rules/handler-rule.ts';
+import { DRIFT } from '../rules/handlers.ts';
 import { isSettled, TIMEOUTS_MAX } from '../rules/leaders.ts';
 import { promises } from './domain.ts';
 

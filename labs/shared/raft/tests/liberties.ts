@@ -1,7 +1,7 @@
 /** What the played servers do in elections, although some designs never would. */
 import { type Liberty, type Script, typed } from '#course';
-import type { RaftTypes } from '../protocol.ts';
-import { asksForVotes, says, stands, voteReply } from '../worlds/script-words.ts';
+import type { RaftTypes } from './protocol.ts';
+import { asksForVotes, says, stands, voteReply } from './worlds/script-words.ts';
 
 const { liberty } = typed<RaftTypes>();
 
