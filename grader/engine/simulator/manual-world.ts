@@ -127,7 +127,7 @@ export class ManualWorld extends World {
     if ('from' in move) return this.moveLink(move);
     if ('node' in move) return this.moveNode(move);
     if (move.kind === 'take-over') this.takeOver();
-    else this.outcome = { kind: 'not-given', because: 'The run was stopped by hand.' };
+    else this.outcome = { kind: 'unmet-assumption', because: 'The run was stopped by hand.' };
     return true;
   }
 

@@ -129,7 +129,7 @@ export class ScriptRunner implements Director {
     return left === 0
       ? undefined
       : {
-          kind: 'not-given',
+          kind: 'unmet-assumption',
           because: `The run ended with ${left} of the script's ${this.instructions.length} steps remaining.`,
         };
   }
@@ -223,7 +223,7 @@ export class ScriptRunner implements Director {
       const description = followedBy(instruction.description, note + (explanation ? ` ${explanation}` : ''));
       world.outcome = { kind: 'overdue', violation: new Overdue(awaited, description) };
     } else if (instruction.kind === 'assume') {
-      world.outcome = { kind: 'not-given', because: sentenceOf(instruction.description) };
+      world.outcome = { kind: 'unmet-assumption', because: sentenceOf(instruction.description) };
     }
     this.next();
   }

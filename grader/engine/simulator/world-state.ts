@@ -76,7 +76,7 @@ export type Outcome =
   /** A `never` of the script did not hold. */
   | { readonly kind: 'unexpected'; readonly violation: Violation }
   /** An `assume` of the script never happened. */
-  | { readonly kind: 'not-given'; readonly because: string }
+  | { readonly kind: 'unmet-assumption'; readonly because: string }
   /** The run had more than `max` events, or more than `max` of something that leads to ever more events. */
   | { readonly kind: 'events-max'; readonly max: number; readonly of?: Counted };
 
@@ -105,7 +105,7 @@ export interface Director {
    * Why the director did not reach its end within the world's time; undefined when it did, unless the end is a special
    * one.
    */
-  unfinished(): Extract<Outcome, { kind: 'not-given' | 'finished' }> | undefined;
+  unfinished(): Extract<Outcome, { kind: 'unmet-assumption' | 'finished' }> | undefined;
   /**
    * If set, nothing happens automatically: requests, timers and wakes wait for the director, and boots keep the order
    * of `nodes`.

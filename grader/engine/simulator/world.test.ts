@@ -606,10 +606,10 @@ describe('a script', () => {
   });
   test.each([
     ['expect', 'overdue'],
-    ['given', 'not-given'],
+    ['assume', 'unmet-assumption'],
     ['may', undefined],
   ] as const)('a missing %s ends as %s', (kind, outcome) => {
-    const step = { kind, what: { kind: 'output' }, within: 10, sentence: 'something must be said' } as Instruction;
+    const step = { kind, what: { kind: 'output' }, within: 10, description: 'something must be said' } as Instruction;
     const { world } = play({ plan: {}, script: [step] }, live());
     expect(world.outcome?.kind).toBe(outcome ?? 'finished');
   });
@@ -625,7 +625,7 @@ describe('a script', () => {
       description: 'nothing is sent',
     };
     const { world } = play({ plan: {}, script: [...steps, missing] }, live());
-    expect(world.outcome).toMatchObject({ kind: 'overdue', awaited: { since: refOf(event, 0) } });
+    expect(world.outcome).toMatchObject({ kind: 'overdue', violation: { awaited: { since: refOf(event, 0) } } });
   });
   test.each([
     ['counts with leeway', true, { kind: 'hold', match: {} }, { kind: 'finished' }],
@@ -633,9 +633,9 @@ describe('a script', () => {
       'is mentioned without',
       false,
       { kind: 'hold', match: {} },
-      { because: expect.stringContaining('before the test') },
+      { violation: { because: expect.stringContaining('before the test') } },
     ],
-    ['is forgotten when its node crashes', true, { kind: 'crash', node: 'p1' }, { because: 'Silence.' }],
+    ['is forgotten when its node crashes', true, { kind: 'crash', node: 'p1' }, { violation: { because: 'Silence.' } }],
   ] as const)('an output before the wait %s', (_, mayBeEarly, action, outcome) => {
     const step: Instruction = {
       kind: 'expect',
@@ -672,7 +672,10 @@ describe('a script', () => {
       },
       live(),
     );
-    expect(world.outcome).toMatchObject({ kind: 'unexpected', because: 'silence' });
+    expect(world.outcome).toMatchObject({
+      kind: 'unexpected',
+      violation: { because: 'silence', evidence: { subject: { kind: 'output' } } },
+    });
   });
   test('crashes inside the next handler', () => {
     expect(
@@ -702,7 +705,7 @@ describe('a script', () => {
   });
   test('a script that does not reach its end establishes nothing', () => {
     const { world } = play({ plan: {}, script: [{ kind: 'wait', ms: 500 }] }, live());
-    expect(world.outcome?.kind).toBe('not-given');
+    expect(world.outcome?.kind).toBe('unmet-assumption');
   });
 });
 

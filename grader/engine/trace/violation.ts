@@ -47,12 +47,16 @@ export interface Evidence {
   readonly drawing?: Drawing | undefined;
 }
 
+/** A lab's types are not checked when it is loaded, and until 1.0 the sentence came first. */
+const wrongArguments = (start: string): string => `The data of a violation comes first: new ${start}, sentence).`;
+
 /** `new Violation({ facts: [promised.ref, ref], subject: { kind: 'send', path: ['n'] } }, 'a1 breaks its promise.')` */
 export class Violation {
   readonly evidence: Evidence;
   readonly description: Description;
 
   constructor(evidence: Evidence, description: Description) {
+    if (!Array.isArray(evidence?.facts)) throw new Error(wrongArguments('Violation({ facts: [first, second] }'));
     this.evidence = evidence;
     this.description = description;
   }
@@ -81,6 +85,7 @@ export class Overdue extends Violation {
 
   /** `subject`: for a node that should have stopped doing something, the effect in which it does so once more. */
   constructor({ subject, ...awaited }: Awaited & Pick<Evidence, 'subject'>, description: Description) {
+    if (awaited?.since === undefined) throw new Error(wrongArguments('Overdue({ nodes, must, absent, since }'));
     const since = typeof awaited.since === 'number' ? awaited.since : 0;
     const { until = since, absent, nodes } = awaited;
     super({ facts: [since, until], subject, absent, nodes }, description);

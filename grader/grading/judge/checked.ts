@@ -21,7 +21,7 @@ import type {
 } from '../../engine/trace/values.ts';
 import type * as loader from '../loader/program.ts';
 import * as published from './report.ts';
-import { closed, Ids, nullable, oneOf, Where } from './report-schemas.ts';
+import { closed, Ids, nullable, oneOf, violationSchema, Where } from './report-schemas.ts';
 
 /** `T` without `readonly`, and with its optional properties marked, so that a missing one makes a difference. */
 type Shape<T> = contract.Json extends T
@@ -236,7 +236,11 @@ function stricter<S extends TSchema & { readonly properties: TProperties }>(
   return Type.Unsafe<Static<S>>(object({ ...schema.properties, ...properties } as TProperties));
 }
 
-export const Counterexample = stricter(published.Counterexample, { ...run, earlier: Type.Optional(PictureAfter) });
+export const Counterexample = stricter(published.Counterexample, {
+  ...run,
+  violation: Type.Optional(violationSchema(Json)),
+  earlier: Type.Optional(PictureAfter),
+});
 export const OpenedRun = stricter(published.OpenedRun, run);
 export const Failure = stricter(published.Failure, { counterexample: nullable(Counterexample) });
 export const TestResult = stricter(published.TestResult, { demonstration: Type.Optional(nullable(Counterexample)) });

@@ -1,5 +1,5 @@
 /** The parts of the report's schema that describe a single run, and the helpers for all of it. */
-import { type Static, Type } from '@sinclair/typebox';
+import { type Static, type TSchema, Type } from '@sinclair/typebox';
 import type { Json } from '#contract';
 import type { ClientLines } from '../../engine/trace/client-lines.ts';
 import type { Cycle } from '../../engine/trace/cycle.ts';
@@ -106,42 +106,34 @@ export type Wait = Static<typeof Wait>;
 
 const EffectKind = oneOf('send', 'output', 'write', 'put', 'set-timer', 'cancel-timer', 'status');
 
-/** See `engine/trace/violation-data.ts`. */
-const Violation = Type.Unsafe<ViolationData>(
-  Type.Object(
-    {
-      rule: nullable(Type.String()),
-      nodes: Ids,
-      effects: Type.Array(Type.Integer()),
-      subject: Type.Optional(
-        Type.Object(
-          {
-            kind: EffectKind,
-            node: Type.String(),
-            ref: Type.Integer(),
-            path: Type.Array(Type.Union([Type.String(), Type.Number()])),
-            value: Type.Optional(Type.Unknown()),
-            expected: Type.Optional(Type.Object({})),
-          },
-          closed,
-        ),
-      ),
-      absent: Type.Optional(
-        Type.Object(
-          {
-            kind: EffectKind,
-            pattern: Type.Optional(Type.Unknown()),
-            types: Type.Optional(Ids),
-            to: Type.Optional(Ids),
-            due: Type.Object({ from: Type.Integer(), to: Type.Integer() }, closed),
-          },
-          closed,
-        ),
-      ),
-    },
-    closed,
-  ),
-);
+/** See `engine/trace/violation-data.ts`. `json`: the schema of the values that come from a program or a rule. */
+export function violationSchema(json: TSchema) {
+  const optional = (...names: string[]) => Object.fromEntries(names.map((name) => [name, Type.Optional(json)]));
+  const expected = Type.Object(optional('is', 'isNot', 'oneOf', 'atLeast', 'atMost', 'above', 'below'), closed);
+  const subject = {
+    kind: EffectKind,
+    node: Type.String(),
+    ref: Type.Integer(),
+    path: Type.Array(json),
+    value: Type.Optional(json),
+    expected: Type.Optional(expected),
+  };
+  const absent = {
+    kind: EffectKind,
+    pattern: Type.Optional(json),
+    types: Type.Optional(Ids),
+    to: Type.Optional(Ids),
+    due: Type.Object({ from: Type.Integer(), to: Type.Integer() }, closed),
+  };
+  const violation = {
+    rule: nullable(Type.String()),
+    nodes: Ids,
+    effects: Type.Array(Type.Integer()),
+    subject: Type.Optional(Type.Object(subject, closed)),
+    absent: Type.Optional(Type.Object(absent, closed)),
+  };
+  return Type.Unsafe<ViolationData>(Type.Object(violation, closed));
+}
 
 export const Counterexample = Type.Object(
   {
@@ -163,7 +155,7 @@ export const Counterexample = Type.Object(
     shrunk: nullable(Type.Object({ fromEvents: Type.Integer(), replays: Type.Integer() }, closed)),
     facts: Type.Array(FactText),
     /** What `because` says, as data. Absent if no run violates a rule or throws, as in a property test or a flood. */
-    violation: Type.Optional(Violation),
+    violation: Type.Optional(violationSchema(Type.Unknown())),
     /**
      * Set if the failure is that something did not happen. `facts` then cites where the wait began,
      * and what happened instead or too late.

@@ -40,7 +40,7 @@ const openReasons = [
   /** Another rule was violated, so runs stopped there or no longer say anything about this rule. */
   'other-rule-violated',
   /**
-   * The run ended before its script (or the path of a model check) was finished: a `given` step never happened, or time
+   * The run ended before its script (or the path of a model check) was finished: an `assume` never happened, or time
    * ran out.
    */
   'script-unfinished',

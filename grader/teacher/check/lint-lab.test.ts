@@ -66,12 +66,12 @@ test.each<[string, Planted]>([
 test.each([
   ['wait', true],
   ['never', true],
-  ['given', true],
-  ['never given', true],
-  ['given never', false],
+  ['assume', true],
+  ['never assume', true],
+  ['assume never', false],
   ['never expect', false],
   ['expect', false],
-])('an idle program would pass a scenario with the steps "%s": %s', async (kinds, passes) => {
+])('an idle program would pass a scenario with the instructions "%s": %s', async (kinds, passes) => {
   const script = kinds.split(' ').map((kind) => ({ kind })) as unknown as Scenario['script'];
   const problems = await problemsWith({ scenario: { script, properties: [] } });
   expect(problems.includes('planted passes if nothing ever happens')).toBe(passes);

@@ -5,6 +5,7 @@
 
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Instruction } from '../../engine/simulator/script.ts';
 import { parseLesson } from '../../grading/course/lesson.ts';
 import { solutionPath } from '../../grading/course/manifest.ts';
 import { rulesOf } from '../../grading/course/rules-of.ts';
@@ -58,7 +59,7 @@ export async function lintLab(lab: string): Promise<string[]> {
     if (test.kind === 'scenario' && !saysWhatItReaches(test))
       problems.push(
         `The scenario ${test.id} passes if nothing ever happens. ` +
-          `Add an \`expect\`, or put a \`given\` before its \`never\`.`,
+          `Add an \`expect\`, or put an \`assume\` before its \`never\`.`,
       );
   }
   problems.push(...(await lessonProblems(lab, lesson)));
@@ -96,9 +97,9 @@ function unknownUses(lab: string, lesson: string): string[] {
  * goals.)
  */
 function saysWhatItReaches({ ownRule, properties, script }: Scenario): boolean {
-  const place = (kind: string) => script.findIndex((step) => step.kind === kind);
-  const hasGiven = place('given') >= 0 && place('given') < place('never');
-  return place('expect') >= 0 || hasGiven || properties.some(({ id }) => id === ownRule.id);
+  const first = (kind: Instruction['kind']) => script.findIndex((it) => it.kind === kind);
+  const assumesFirst = first('assume') >= 0 && first('assume') < first('never');
+  return first('expect') >= 0 || assumesFirst || properties.some(({ id }) => id === ownRule.id);
 }
 
 /** The anchor that Markdown renderers give to a heading. */

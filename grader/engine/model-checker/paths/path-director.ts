@@ -66,7 +66,9 @@ export class PathDirector implements Director {
     const requests = [...this.pending.values()].flat();
     const resting =
       requests.length + this.awaited().length + this.wakes.length === 0 && this.world.states.every(this.isAtRest);
-    return resting ? undefined : { kind: 'not-given', because: 'The path ends before everything has come to rest.' };
+    return resting
+      ? undefined
+      : { kind: 'unmet-assumption', because: 'The path ends before everything has come to rest.' };
   }
 
   held(): readonly HeldMessage[] {

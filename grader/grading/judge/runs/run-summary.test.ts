@@ -28,7 +28,7 @@ test.each([
   ['finished', ['facts', 'prefixes', 'end', 'heir', 'liveness']],
   ['overdue', ['facts', 'prefixes']],
   ['unexpected', ['facts']],
-  ['not-given', ['facts']],
+  ['unmet-assumption', ['facts']],
   ['node-error', []],
   ['events-max', []],
 ])('a run that ends as %s', (kind, ids) => {

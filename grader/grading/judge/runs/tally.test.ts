@@ -134,7 +134,7 @@ function summed(kind: string, ...changes: object[]): Tally {
 test("a scenario's own rule needs every run to finish, and an unfinished script establishes nothing", () => {
   expect(summed('scenario', {}, {}).onOwnRule().verdict).toBe('passed');
   expect(summed('scenario', {}, stoppedEarly).onOwnRule().why).toBe('other-rule-violated');
-  expect(summed('scenario', { held: [own] }, { outcome: { kind: 'not-given' } }).property(own).why).toBe(
+  expect(summed('scenario', { held: [own] }, { outcome: { kind: 'unmet-assumption' } }).property(own).why).toBe(
     'script-unfinished',
   );
   const failing = { violations: [violationAt(1, null)] };

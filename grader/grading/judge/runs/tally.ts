@@ -81,7 +81,7 @@ export class Tally {
     for (const [property, because] of summary.undecided)
       if (!this.undecided.has(property)) this.undecided.set(property, because);
     if (outcome?.kind === 'finished') this.ended++;
-    if (outcome?.kind === 'not-given') this.open ??= notEstablished('script-unfinished', outcome.because);
+    if (outcome?.kind === 'unmet-assumption') this.open ??= notEstablished('script-unfinished', outcome.because);
     if (summary.ending.kind === 'node-error') this.nodeError ??= summary.ending.nodeError;
     const failures = this.failuresOf(summary);
     if (failures.length > 0) this.failed++;

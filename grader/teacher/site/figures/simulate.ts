@@ -201,7 +201,7 @@ function simulateToEnd(
   // A lab's script is written for correct programs, so it may stall once a rule is violated. A played run
   // just stops.
   const mayStall = (ownRule !== undefined && violated.length > 0) || choices.length > 0;
-  if (outcome?.kind === 'not-given' && !mayStall) violated.push({ id: undefined, because: outcome.because });
+  if (outcome?.kind === 'unmet-assumption' && !mayStall) violated.push({ id: undefined, because: outcome.because });
   if (outcome?.kind === 'events-max') violated.push({ id: undefined, because: 'the run does not end' });
   return { test, nodes: world.nodes, events, seed, choices, violated };
 }
