@@ -4,7 +4,7 @@ import * as raft from '#lab/06-raft-replication';
 import { label, logs, terms, withRounds } from './labels.ts';
 
 const { append, asks, leads, put, read, settles, timeout } = raft;
-const { ask, crash, heal, hold, isolate, restart, wait } = script;
+const { ask, crash, heal, hold, isolate, reboot, wait } = script;
 
 const cluster = (until: number, ...setups: raft.Setup[]) => raft.calm(raft.servers(setups), until);
 
@@ -174,8 +174,7 @@ export const forgottenSession = figure({
     wait(5),
     ask('s1', command),
     wait(5),
-    crash('s1'),
-    restart('s1'),
+    reboot('s1'),
     leads('s1'),
     wait(5),
     ask('s1', command),

@@ -33,7 +33,8 @@ export const noStaleRead = property<History>({
       if (output.type !== 'value' || written === null) return history;
       if (output.value !== 'old' || !lateReaders.includes(output.client)) return history;
       const because = `${output.client} asked after the write was acknowledged, but reads "old".`;
-      return new Violation({ facts: [written, fact.ref] }, because);
+      const subject = { kind: 'output', path: ['value'], expected: { isNot: 'old' } } as const;
+      return new Violation({ facts: [written, fact.ref], subject }, because);
     },
   },
 });

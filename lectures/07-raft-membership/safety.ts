@@ -21,8 +21,11 @@ export const electionSafety = property<Sighting[]>({
       const { role, term, log } = after as Status;
       if (role !== 'leader') return leaders;
       const rival = leaders.find((it) => it.term === term && it.node !== node);
-      if (rival) return new Violation({ facts: [rival.ref, ref] }, `${rival.node} and ${node} both lead term ${term}.`);
-      return [...leaders, { node, term, log, ref }];
+      if (rival === undefined) return [...leaders, { node, term, log, ref }];
+      return new Violation(
+        { facts: [rival.ref, ref], subject: { kind: 'status', path: ['role'] }, nodes: [rival.node, node] },
+        `${rival.node} and ${node} both lead term ${term}.`,
+      );
     },
   },
 });
@@ -46,8 +49,12 @@ export const leaderCompleteness = property<{ leaders: Sighting[]; commits: Sight
       for (const leader of state.leaders) {
         const earlier = state.commits.filter((it) => it.term < leader.term);
         const lost = earlier.find((it) => it.log.some((entry, i) => entry !== leader.log[i]));
-        if (lost)
-          return new Violation({ facts: [lost.ref, ref] }, `${leader.node} leads without an entry that is committed.`);
+        if (lost === undefined) continue;
+        const subject = { kind: 'status', in: leader.ref, path: ['role'] } as const;
+        return new Violation(
+          { facts: [lost.ref, ref], subject, nodes: [lost.node, leader.node] },
+          `${leader.node} leads without an entry that is committed.`,
+        );
       }
       return state;
     },

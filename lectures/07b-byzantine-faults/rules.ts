@@ -20,8 +20,9 @@ export const agreement = property<Sighting | null>({
     output(first, { node, value: { value }, ref }) {
       if (first === null) return { node, value, ref };
       if (first.value === value) return first;
+      const subject = { kind: 'output', path: ['value'], expected: { is: first.value } } as const;
       return new Violation(
-        { facts: [first.ref, ref] },
+        { facts: [first.ref, ref], subject, nodes: [first.node, node] },
         `${first.node} outputs ${first.value}, but ${node} outputs ${value}.`,
       );
     },
@@ -43,7 +44,7 @@ export const validity = property<Sighting | null>({
     output(order, { node, value: { value }, ref }) {
       if (order === null || order.value === value) return order;
       return new Violation(
-        { facts: [order.ref, ref] },
+        { facts: [order.ref, ref], subject: { kind: 'output', path: ['value'], expected: { is: order.value } } },
         `The order was to ${order.value}, but ${node} decides to ${value}.`,
       );
     },

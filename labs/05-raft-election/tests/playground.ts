@@ -83,7 +83,7 @@ const oneLeaderAtATime = property<{ leader: NodeId | null }>({
       if (after?.role !== 'leader') return { leader: leader === node ? null : leader };
       if (leader === null || leader === node) return { leader: node };
       return new Violation(
-        { facts: [ref] },
+        { facts: [ref], subject: { kind: 'status', path: ['role'] }, nodes: [leader, node] },
         `${node} leads term ${after.term}, and ${leader} still believes that it leads.`,
       );
     },

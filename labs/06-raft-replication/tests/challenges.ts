@@ -55,7 +55,8 @@ function lossIn({ wins, commits }: Decisions, actingTerm: number): Violation | u
         `${commit.node} committed the entry at index ${commit.index} in term ${commit.term}, ` +
         `but ${win.node} won term ${win.term} without it.`;
       const [first, second] = win.term === actingTerm ? [commit, win] : [win, commit];
-      return new Violation({ facts: [first.ref, second.ref] }, because);
+      const subject = { kind: 'status', path: [second === win ? 'role' : 'commitIndex'] } as const;
+      return new Violation({ facts: [first.ref, second.ref], subject, nodes: [commit.node, win.node] }, because);
     }
   return undefined;
 }
@@ -91,7 +92,8 @@ export const readSeesWrite = property<Order>({
       const because =
         `The put of "${VALUE}" was acknowledged before the read started, ` +
         `but ${node} answers the read with "${value.result}".`;
-      return new Violation({ facts: [ref] }, because);
+      const subject = { kind: 'output', path: ['result'], expected: { is: VALUE } } as const;
+      return new Violation({ facts: [ref], subject }, because);
     },
   },
 });

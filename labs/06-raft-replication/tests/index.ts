@@ -4,6 +4,7 @@
  */
 export * from '#lab/shared/raft';
 export { appendsIn, isRunning } from './causes/run.ts';
+export { sameTimeouts } from './causes/ties.ts';
 export * from './protocol.ts';
 export * from './rules/answering.ts';
 export * from './rules/applied.ts';

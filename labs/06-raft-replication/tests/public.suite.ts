@@ -20,7 +20,12 @@ export const publicTests: readonly Test[] = [
     ownRule: raft.consistencyCheck,
     properties: [raft.entriesStored, raft.followerCommit, raft.appliedInOrder],
     world: raft.reliable(servers([{}], 2)),
-    script: [leader.sends(0, 1), leader.sends(2, 3), leader.sends(1, 3, 1), leader.sends(3, 3, 3)],
+    script: [
+      leader.sendsEntries(0, 1),
+      leader.sendsEntries(2, 3),
+      leader.sendsEntries(1, 3, 1),
+      leader.sendsEntries(3, 3, 3),
+    ],
   }),
 
   raft.partA.scenario({

@@ -1,7 +1,7 @@
 /**
- * `#lab/07-raft-membership`: the rules, worlds and script steps for membership changes. The rules of labs 05 and 06
- * already count using a server's configuration. `quorums.ts` awards points for the new cases, and `parts.ts` checks the
- * rest as a single rule.
+ * `#lab/07-raft-membership`: the rules, worlds and script words for membership changes. The rules of labs 05 and 06
+ * already count using a server's configuration. `quorums.ts` awards points for the new cases, and `protocol.ts` checks
+ * the rest as a single rule.
  */
 export * from '#lab/06-raft-replication';
 export {

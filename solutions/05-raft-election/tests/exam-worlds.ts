@@ -26,7 +26,8 @@ const sameLeader = property<{ readonly [term: number]: NodeId }>({
       const because =
         `${node} recognises ${leader === node ? 'itself' : leader} as the leader of term ${term}, ` +
         `but ${first} has already been recognised as the leader of that term.`;
-      return new Violation({ facts: [ref] }, because);
+      const subject = { kind: 'status', path: ['leader'], expected: { oneOf: [first, null] } } as const;
+      return new Violation({ facts: [ref], subject, nodes: [first, leader] }, because);
     },
   },
 });

@@ -43,7 +43,7 @@ interface Detour {
 /**
  * Prunes paths that add many states but rarely expose mistakes: a server other than s1 times out first; something
  * changes while a server is down (a slow server has the same effect); a vote is refused, or a heartbeat is answered.
- * The step itself is still checked, and `crashes-anywhere` and the storms cover what follows.
+ * That event itself is still checked, and `crashes-anywhere` and the storms cover what follows.
  */
 const detours = prune({
   initial: (): Detour => ({ over: false, begun: false, down: false }),

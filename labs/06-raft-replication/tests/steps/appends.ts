@@ -48,20 +48,20 @@ const sendsRequest = (to: NodeId, fits: (request: raft.AppendEntries) => boolean
   });
 
 export const refusesMismatches = check('Checking only the length', withLog([1, 2, 2]), storeRules, [
-  leader.sends(4, 5),
+  leader.sendsEntries(4, 5),
   answers('entry 5 before entry 4', { term: 3, success: false, matchIndex: 0 }),
-  leader.sends(3, 4),
+  leader.sendsEntries(3, 4),
   answers('a request whose prevLogTerm differs from its log', { term: 3, success: false, matchIndex: 0 }),
-  leader.sends(2, 2),
+  leader.sendsEntries(2, 2),
   answers('a heartbeat whose prevLogTerm differs from its log', { success: false }),
 ]);
 
 const acceptEntries = lessonStep('A1', 'Accept entries', 'server.ts', [
   check('From the request to the reply', withLog([]), storeRules, [
-    leader.sends(0, 1),
+    leader.sendsEntries(0, 1),
     answers('its first entry', { term: 3, success: true, matchIndex: 1, round: 1 }),
     never(sendsMatching({ from: 's1', type: 'appendReply' }), 1, 's1 answered one request twice.'),
-    leader.sends(1, 1),
+    leader.sendsEntries(1, 1),
     answers('a heartbeat that matches its log', { success: true, matchIndex: 1 }),
   ]),
   check('From the request to the reply', withLog([1]), storeRules, [
@@ -70,15 +70,15 @@ const acceptEntries = lessonStep('A1', 'Accept entries', 'server.ts', [
   ]),
   refusesMismatches,
   check('Checking only the length', withLog([1, 2]), storeRules, [
-    raft.scriptedLeader('p1', 3, [1, 1, 3]).sends(2, 3),
+    raft.scriptedLeader('p1', 3, [1, 1, 3]).sendsEntries(2, 3),
     answers('a request whose prevLogTerm is lower than the term in its log', { success: false }),
   ]),
   check('From the request to the reply', withLog([]), noRules, [
-    leader.sends(2, 3),
+    leader.sendsEntries(2, 3),
     answers('a request of round 3 that it must refuse', { round: 3 }),
   ]),
   check('Storing the entries', withLog([1, 2, 2]), logRules, [
-    leader.sends(1, 2),
+    leader.sendsEntries(1, 2),
     answers('an entry that replaces one of its own', { success: true, matchIndex: 2 }),
     logEndsAt(2, 3, 's1 had to replace its entries 2 and 3 with one entry'),
   ]),
@@ -87,26 +87,26 @@ const acceptEntries = lessonStep('A1', 'Accept entries', 'server.ts', [
     withLog([1, 3, 3]),
     [raft.matchingEntriesKept],
     [
-      leader.sends(0, 2),
-      leader.sends(1, 1),
+      leader.sendsEntries(0, 2),
+      leader.sendsEntries(1, 1),
       logEndsAt(3, 3, 's1 had three entries, and received only late requests with nothing new'),
     ],
   ),
   check('Storing the entries', withLog([1, 2]), logRules, [
-    raft.scriptedLeader('p1', 3, [1, 1, 3]).sends(0, 3),
+    raft.scriptedLeader('p1', 3, [1, 1, 3]).sendsEntries(0, 3),
     answers('an entry that it has, one that conflicts and a new one', { success: true, matchIndex: 3 }),
   ]),
   check('Acknowledging your whole log', withLog([1, 2, 2]), noRules, [
-    leader.sends(1, 1),
+    leader.sendsEntries(1, 1),
     answers('a heartbeat that checks only the first of its three entries', { success: true, matchIndex: 1 }),
-    leader.sends(0, 1),
+    leader.sendsEntries(0, 1),
     answers('a copy of the first of its three entries', { success: true, matchIndex: 1 }),
   ]),
   check(
     'What stays from lab 05',
     withLog([1], { term: 4 }),
     [raft.staleTermRefused],
-    [leader.sends(1, 2), logEndsAt(1, 1, 's1 received entry 2 only from the leader of an older term')],
+    [leader.sendsEntries(1, 2), logEndsAt(1, 1, 's1 received entry 2 only from the leader of an older term')],
   ),
   ...[ofLeader.append(0, 1), ofLeader.append(2, 3)].map((request) =>
     check('What stays from lab 05', withLog([]), noRules, raft.keepsFollower([request, request, request])),
@@ -116,29 +116,39 @@ const acceptEntries = lessonStep('A1', 'Accept entries', 'server.ts', [
 const applyRules = [raft.followerCommit, raft.appliedInOrder];
 
 export const appliesAsFollower = check('From leaderCommit to applied', withLog([]), applyRules, [
-  leader.sends(0, 2, 1),
+  leader.sendsEntries(0, 2, 1),
   applies(1),
-  leader.sends(2, 3, 2),
+  leader.sendsEntries(2, 3, 2),
   applies(2),
 ]);
 
 const apply = lessonStep('A2', 'Apply', 'server.ts', [
   appliesAsFollower,
-  check('Applying only the last entry', withLog([]), applyRules, [leader.sends(0, 3, 3), [1, 2, 3].map(applies)]),
-  check('Ignoring empty heartbeats', withLog([]), applyRules, [leader.sends(0, 1), leader.sends(1, 1, 1), applies(1)]),
-  check('Committing to the end of your log', withLog([1, 2, 2]), applyRules, [leader.sends(1, 1, 3), applies(1)]),
-  check('Committing to the end of your log', withLog([1, 2, 2]), applyRules, leader.sends(3, 3, 3)),
+  check('Applying only the last entry', withLog([]), applyRules, [
+    leader.sendsEntries(0, 3, 3),
+    [1, 2, 3].map(applies),
+  ]),
+  check('Ignoring empty heartbeats', withLog([]), applyRules, [
+    leader.sendsEntries(0, 1),
+    leader.sendsEntries(1, 1, 1),
+    applies(1),
+  ]),
+  check('Committing to the end of your log', withLog([1, 2, 2]), applyRules, [
+    leader.sendsEntries(1, 1, 3),
+    applies(1),
+  ]),
+  check('Committing to the end of your log', withLog([1, 2, 2]), applyRules, leader.sendsEntries(3, 3, 3)),
   check(
     'Only forwards',
     withLog([]),
     [...applyRules, raft.interfaceFollowed],
     [
-      leader.sends(0, 4, 2),
-      leader.sends(4, 4, 1),
-      leader.sends(0, 1, 3),
-      leader.sends(4, 4, 3),
+      leader.sendsEntries(0, 4, 2),
+      leader.sendsEntries(4, 4, 1),
+      leader.sendsEntries(0, 1, 3),
+      leader.sendsEntries(4, 4, 3),
       reboot('s1'),
-      leader.sends(4, 4, 4),
+      leader.sendsEntries(4, 4, 4),
       applies(4),
     ],
   ),
@@ -156,7 +166,7 @@ const takeCommands = lessonStep('A3', 'Take commands', 'server.ts', [
     [raft.clientsRedirected],
     [
       says('p2', raft.requestVote(3)),
-      leader.sends(0, 0),
+      leader.sendsEntries(0, 0),
       redirects({ leader: 'p1' }, 's1 follows p1, but did not answer ann with a `notLeader` that names p1.'),
     ],
   ),
@@ -216,7 +226,7 @@ const sendEntries = lessonStep('A4', 'Send entries', 'server.ts', [
   ]),
   resendsWithHeartbeats,
   check('What a request contains', servers([{}, { term: 1, log: [1] }], 1), sendRules, [
-    leader.sends(0, 1, 1),
+    leader.sendsEntries(0, 1, 1),
     isElected('s1'),
     expect(
       output('s2', { type: 'applied', index: 1 }),
@@ -226,7 +236,7 @@ const sendEntries = lessonStep('A4', 'Send entries', 'server.ts', [
   ]),
   check('Setting nextIndex only once', withLog([]), sendRules, [
     raft.wins(1),
-    raft.scriptedLeader('p1', 2, entries(6, 2)).sends(0, 6),
+    raft.scriptedLeader('p1', 2, entries(6, 2)).sendsEntries(0, 6),
     raft.wins(3),
     expect(
       sendsRequest('p1', (it) => it.prevLogIndex >= 5),
@@ -243,7 +253,7 @@ const leadsAgain = [
   burst(4),
   wait(MOMENT),
   says('p1', success(1, 4)),
-  raft.scriptedLeader('p3', 2, [2]).sends(0, 1),
+  raft.scriptedLeader('p3', 2, [2]).sendsEntries(0, 1),
   winsAmongFive(3),
   tries('s1', annPuts),
 ];

@@ -183,7 +183,7 @@ const reads = lessonStep('C3', 'Read', 'server.ts', [
   ]),
   // s2 catches up one entry at a time, so from C4 on it confirms the read before the no-op is committed.
   check('Reading before your own first commit', servers([{ maxEntries: 1 }, {}], 1), noRules, [
-    leader.sends(0, 2, 1),
+    leader.sendsEntries(0, 2, 1),
     isElected('s1'),
     ask('s1', read('cy', 1, 'k')),
     never(
@@ -207,7 +207,7 @@ const reads = lessonStep('C3', 'Read', 'server.ts', [
   check('Reading before your own first commit', withLog([]), noRules, [
     raft.wins(1),
     tries('s1', cyReads),
-    raft.scriptedLeader('p1', 2, [2]).sends(0, 1, 1),
+    raft.scriptedLeader('p1', 2, [2]).sendsEntries(0, 1, 1),
     never(raft.replies('s1', cyReads), MOMENT, 's1 had stopped leading, but answered a read from its store.'),
   ]),
   withHint('Heartbeats after the no-op', resendsWithHeartbeats),

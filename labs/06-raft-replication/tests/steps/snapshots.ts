@@ -44,21 +44,21 @@ const alwaysCompacting = { compactAfter: 1 };
 const bobAppends = (count: number): Script => times(count, (i) => gets('s1', append('bob', i + 1, 'b')));
 
 const takeSnapshots = lessonStep('D1', 'Take snapshots', 'server.ts', [
-  check('When a snapshot is due', withLog([], compacting), [raft.logCompacted], leader.sends(0, 7, 5)),
-  check('Discarding too early', withLog([], compacting), [raft.snapshotDurable], leader.sends(0, 7, 5)),
+  check('When a snapshot is due', withLog([], compacting), [raft.logCompacted], leader.sendsEntries(0, 7, 5)),
+  check('Discarding too early', withLog([], compacting), [raft.snapshotDurable], leader.sendsEntries(0, 7, 5)),
   check(
     'What goes into it',
     withLog([], compacting),
     [raft.snapshotLayout, raft.snapshotComplete],
-    raft.scriptedLeader('p1', 3, [...entries(5), 2]).sends(0, 6, 5),
+    raft.scriptedLeader('p1', 3, [...entries(5), 2]).sendsEntries(0, 6, 5),
   ),
   check('Entries that are gone', withLog([], compacting), logRules, [
-    leader.sends(0, 5, 5),
-    leader.sends(5, 6, 5),
+    leader.sendsEntries(0, 5, 5),
+    leader.sendsEntries(5, 6, 5),
     answers('the entry that follows its snapshot', { success: true, matchIndex: 6 }),
-    leader.sends(1, 3),
-    leader.sends(0, 7),
-    leader.sends(6, 7, 7),
+    leader.sendsEntries(1, 3),
+    leader.sendsEntries(0, 7),
+    leader.sendsEntries(6, 7, 7),
     applies(7),
   ]),
   check('Entries that are gone', cluster(2, alwaysCompacting), sendRules, [
@@ -73,7 +73,7 @@ const takeSnapshots = lessonStep('D1', 'Take snapshots', 'server.ts', [
     withLog([], compacting),
     [raft.staleLogRefused],
     [
-      leader.sends(0, 5, 5),
+      leader.sendsEntries(0, 5, 5),
       logEndsAt(5, 3, 's1 has applied all five of its entries'),
       says('p2', raft.requestVote(5, entries(6))),
     ],
@@ -93,7 +93,7 @@ const takeSnapshots = lessonStep('D1', 'Take snapshots', 'server.ts', [
     ],
   ),
   check('Restoring only part of the state', withLog([], compacting), noRules, [
-    leader.sends(0, 5, 5),
+    leader.sendsEntries(0, 5, 5),
     reboot('s1'),
     logEndsAt(5, 3, 's1 restarted after it had applied five entries'),
   ]),
@@ -109,8 +109,8 @@ const takeSnapshots = lessonStep('D1', 'Take snapshots', 'server.ts', [
     ),
   ]),
   check('Entries that are gone', withLog([1, 1, 1, 2], compacting), logRules, [
-    raft.scriptedLeader('p1', 3, [1, 1, 1, 3]).sends(3, 3, 3),
-    raft.scriptedLeader('p1', 3, [1, 1, 1, 3]).sends(4, 4, 3),
+    raft.scriptedLeader('p1', 3, [1, 1, 1, 3]).sendsEntries(3, 3, 3),
+    raft.scriptedLeader('p1', 3, [1, 1, 1, 3]).sendsEntries(4, 4, 3),
     answers('a heartbeat that conflicts with the entry after its snapshot', { success: false }),
   ]),
 ]);
@@ -175,7 +175,7 @@ const installSnapshots = lessonStep('D3', 'Install a snapshot', 'server.ts', [
   check('From the snapshot to the reply', withLog([], rarelyCompacting), installRules, [
     says('p1', { ...ofLeader.snapshot(3), round: 7 }),
     answers('a snapshot up to index 3', { term: 3, matchIndex: 3, round: 7 }, 'snapshotReply'),
-    leader.sends(3, 4, 4),
+    leader.sendsEntries(3, 4, 4),
     applies(4),
   ]),
   check(
@@ -190,10 +190,10 @@ const installSnapshots = lessonStep('D3', 'Install a snapshot', 'server.ts', [
     ],
   ),
   check('Installing a late snapshot', withLog([], rarelyCompacting), installRules, [
-    leader.sends(0, 4, 4),
+    leader.sendsEntries(0, 4, 4),
     leader.sendsSnapshot(2),
     expect(acknowledges('s1', 2, 'snapshotReply'), MOMENT, 's1 did not acknowledge a snapshot that had nothing new.'),
-    leader.sends(4, 5, 5),
+    leader.sendsEntries(4, 5, 5),
     applies(5),
   ]),
   check('Keeping or deleting the wrong entries', withLog([1, 2, 2, 2], rarelyCompacting), installRules, [
@@ -232,7 +232,7 @@ const recover = lessonStep('D4', 'Recover from a crash while installing', 'serve
   ...[3, 1].map((index) =>
     check('Finishing the work', withLog([], rarelyCompacting), installRules, [
       crashesWhileInstalling(index),
-      leader.sends(index, index + 1, index + 1),
+      leader.sendsEntries(index, index + 1, index + 1),
       applies(index + 1),
     ]),
   ),

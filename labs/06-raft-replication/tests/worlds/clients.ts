@@ -57,7 +57,7 @@ export function clients(
   draw: Draw,
   { clients: count, operations, replies, home, servers, timeout, healAt }: Setting,
 ): Workload<Clients> {
-  type Step = WorkloadReaction<Clients>;
+  type Reaction = WorkloadReaction<Clients>;
   const keys = ['x', 'y', 'z'].slice(0, draw.integer(1, 3, 'keys'));
   const pace = (draw.pick([0.3, 1, 1.5], 'pace') * healAt) / operations;
 
@@ -72,7 +72,7 @@ export function clients(
     return { type: 'command', client, seq, op: type === 'cas' ? { type, key, old, value } : { type, key, value } };
   }
 
-  function ask(state: Clients, client: Client, wanted: NodeId, after: number, optional = false): Step {
+  function ask(state: Clients, client: Client, wanted: NodeId, after: number, optional = false): Reaction {
     const node = state.isHealed ? wanted : (home ?? wanted);
     client.asked.push(node);
     client.alarm = `${client.name} ${++client.attempt}`;
@@ -80,14 +80,14 @@ export function clients(
     return { state, requests: [{ node, after, request: client.request, optional }], wake };
   }
 
-  function begin(state: Clients, client: Client, node: NodeId, after: number, optional: boolean): Step {
+  function begin(state: Clients, client: Client, node: NodeId, after: number, optional: boolean): Reaction {
     client.seq++;
     client.asked = [];
     client.request = operationOf(state, client);
     return ask(state, client, node, after, optional);
   }
 
-  function finish(state: Clients, client: Client, node: NodeId): Step {
+  function finish(state: Clients, client: Client, node: NodeId): Reaction {
     const { name, seq } = client;
     client.request = null;
     if (name === LATECOMER) return begin(state, client, node, 4 * timeout, false);

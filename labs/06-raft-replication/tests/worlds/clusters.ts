@@ -99,10 +99,10 @@ export function stormy(
     maxEntries: draw.pick([1, 2, 5, promises.maxEntries.to], 'batch'),
     compactAfter: compactAfter ?? null,
   };
-  const nodes = plan.nodes.map((node, place): NodePlan => {
-    const isSlow = crashes && draw.chance('slow disk', place) < 0.3;
+  const nodes = plan.nodes.map((node, index): NodePlan => {
+    const isSlow = crashes && draw.chance('slow disk', index) < 0.3;
     // This server wins most elections, so it runs into leftovers from its earlier terms.
-    const isEager = place === 0 && draw.chance('eager') < 0.5;
+    const isEager = index === 0 && draw.chance('eager') < 0.5;
     const more = isEager
       ? { ...options, electionTimeoutMax: Math.max(promises.timeoutMax.from, min + min / 10) }
       : options;
@@ -147,7 +147,7 @@ function isolations(draw: Draw, ids: readonly NodeId[], timeouts: number, timeou
   const size = ids.length - raft.majorityOf(ids);
   const faults: Fault[] = [];
   for (let at = 8, first = draw.integer(0, 6, 'isolated'); size > 0 && at < timeouts; at += 4, first += size) {
-    const few = ids.filter((_, place) => (place + first) % ids.length < size);
+    const few = ids.filter((_, index) => (index + first) % ids.length < size);
     const sides = [few, ids.filter((id) => !few.includes(id))] as const;
     faults.push({ kind: 'partition', at: at * timeout, for: 3.5 * timeout, sides });
   }

@@ -54,7 +54,7 @@ const ORDINARY = { client: ['ann', 'bob', 'cy', 'dee'], key: ['x', 'y', 'z', 'w'
 
 /** Lets the shrinker replace each name with the ordinary one at its index, which must not occur at another index. */
 export const unusualNames = (draw: Draw, what: keyof typeof ORDINARY, names: readonly string[]): string[] =>
-  names.map((name, place) => draw.unusual(what, name, ORDINARY[what][place] ?? name));
+  names.map((name, index) => draw.unusual(what, name, ORDINARY[what][index] ?? name));
 
 export const commandOf = ({ client, seq, op }: Extract<ClientRequest, { type: 'command' }>): Command => ({
   type: 'client',
@@ -111,9 +111,13 @@ export class Crowd {
    */
   audit(): ClientRequest[] {
     const commands = this.asked.filter((it) => it.type === 'command');
-    const places = [0, commands.length - 1, ...[1, 2, 3].map((i) => this.draw.integer(0, commands.length, 'audit', i))];
-    return places.flatMap((place) => {
-      const command = commands[place];
+    const indices = [
+      0,
+      commands.length - 1,
+      ...[1, 2, 3].map((i) => this.draw.integer(0, commands.length, 'audit', i)),
+    ];
+    return indices.flatMap((index) => {
+      const command = commands[index];
       if (command === undefined) return [];
       const value = valueIn(this.expected, command.op.key);
       const check = cas(`${this.name}${this.asked.length}`, 1, value, value, command.op.key);

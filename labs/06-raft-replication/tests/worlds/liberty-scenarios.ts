@@ -38,31 +38,46 @@ interface Setting {
 export function libertyScenarios(setting: Setting): Test[] {
   const { scenario, cluster, ownRule } = setting;
   const withStaleTail = { ownRule, world: reliable(cluster([1, 1, 1], 4)) };
-  const { sends } = scriptedLeader('p1', 2, [1, ...Array(LARGE.batch).fill(2)]);
+  const { sendsEntries } = scriptedLeader('p1', 2, [1, ...Array(LARGE.batch).fill(2)]);
   return [
     scenario({
       ...withStaleTail,
       id: 'commit-ahead',
       title: 'a leader sends entries that it has already committed, one by one, to a follower with a stale tail',
-      script: [sends(0, 1, 3), reboot('s1'), wait(1), sends(1, 1, 3), sends(1, 2, 5), sends(2, 3, 5)],
+      script: [
+        sendsEntries(0, 1, 3),
+        reboot('s1'),
+        wait(1),
+        sendsEntries(1, 1, 3),
+        sendsEntries(1, 2, 5),
+        sendsEntries(2, 3, 5),
+      ],
     }),
     scenario({
       ...withStaleTail,
       id: 'heartbeat-ahead',
       title: 'a follower with a stale tail receives requests with one entry and with none, at several indices',
-      script: [sends(4, 5), sends(4, 4), sends(3, 4), sends(2, 2), sends(0, 1, 3), sends(1, 1, 3), sends(1, 2, 2)],
+      script: [
+        sendsEntries(4, 5),
+        sendsEntries(4, 4),
+        sendsEntries(3, 4),
+        sendsEntries(2, 2),
+        sendsEntries(0, 1, 3),
+        sendsEntries(1, 1, 3),
+        sendsEntries(1, 2, 2),
+      ],
     }),
     scenario({
       ...withStaleTail,
       id: 'small-batches',
       title: 'a follower receives batches that conflict with its log, overlap it and extend it',
-      script: [sends(0, 3), sends(2, 5), sends(5, 7, 7)],
+      script: [sendsEntries(0, 3), sendsEntries(2, 5), sendsEntries(5, 7, 7)],
     }),
     scenario({
       ...withStaleTail,
       id: 'large-batch',
       title: `a follower receives ${LARGE.batch} entries in one request`,
-      script: sends(1, 1 + LARGE.batch),
+      script: sendsEntries(1, 1 + LARGE.batch),
     }),
     hintsLeftOut(setting),
     scenario({ ...raft.bothRefuse, ownRule, world: reliable(cluster([], 2)) }),

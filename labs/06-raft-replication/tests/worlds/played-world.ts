@@ -205,7 +205,7 @@ export function playedPeers(draw: Draw, played: Played): PlannedWorld {
   const late = { probability: [0.02, 0.15], maxDelay: { oneOf: [2, 10] }, only: { to: 's1' } } as const;
   const profile = { timeUnit: delay, reordering: late, duplication: late };
   const { filters } = drawFaults(draw, profile, { nodes: ids, before: healAt });
-  const step = (state: State) => ({ state, requests: state.cluster.network.outbox.splice(0) });
+  const reactionOf = (state: State) => ({ state, requests: state.cluster.network.outbox.splice(0) });
   return {
     plan: {
       nodes,
@@ -235,14 +235,14 @@ export function playedPeers(draw: Draw, played: Played): PlannedWorld {
         }
         cluster.begin(Number(key));
         moves[Number(key)]?.move(cluster);
-        return step(state);
+        return reactionOf(state);
       },
       onOutput(state, node, output) {
         const { cluster, open } = state;
         if (!raft.isJudged(node)) cluster.receive(node, output as raft.RaftMessage); // see above
         if (output.type === 'reply' && open.get(output.client)?.seq === output.seq) open.delete(output.client);
         if (output.type === 'applied' && !played.replies && lateIndexOf(output) !== null) open.delete(LATECOMER);
-        return step(state);
+        return reactionOf(state);
       },
     }),
   };

@@ -1,6 +1,9 @@
 /**
- * Messages, requests and steps for this lab's scripts. The steps wait long enough for the slowest design that the
- * handout allows.
+ * Messages, requests and instructions for this lab's scripts. The instructions wait long enough for the slowest design
+ * that the handout allows.
+ *
+ * Scripts often `reboot` a voter before an election. A server that has just booted knows of no leader, so it grants its
+ * vote in every design.
  */
 import { type Instruction, type NodeId, type Script, script, typed, type Watch } from '#course';
 import * as raft from '#lab/shared/raft';
@@ -9,8 +12,9 @@ import type { ReplicationTypes } from '../rules/log-rule.ts';
 import { Progress } from '../rules/slowness.ts';
 import { INTERVAL, oldEntry } from './clusters.ts';
 
-const { ask, assume, crash, delivered, discard, expect, heal, hold, may, never, output, restart, wait } = script;
-const { cause, whereMessage, whereOutput } = typed<ReplicationTypes>();
+const { whereMessage, whereOutput } = typed<ReplicationTypes>();
+const { ask, assume, delivered, expect, heal, hold, may, never, output, wait } = script;
+const { status } = typed<ReplicationTypes>().script;
 
 // ── A scripted leader ───────────────────────────────────────────────────────────────────────────────────────────────
 
@@ -38,11 +42,11 @@ export function messagesOf(
   };
 }
 
-/** The same messages as steps that send them to s1. */
+/** The same messages as instructions that send them to s1. */
 export function scriptedLeader(id: NodeId, term: number, log: readonly number[]) {
   const { append, snapshot } = messagesOf(term, log);
   return {
-    sends: (...piece: Parameters<typeof append>): Script => raft.says(id, append(...piece)),
+    sendsEntries: (...piece: Parameters<typeof append>): Script => raft.says(id, append(...piece)),
     sendsSnapshot: (last: number): Script => raft.says(id, snapshot(last)),
   };
 }
@@ -101,14 +105,10 @@ export const replies = (node: NodeId, { client, seq }: raft.ClientRequest, resul
   output(node, { type: 'reply', client, seq, ...(result !== undefined && { result }) });
 
 /**
- * Like `steps.expect`, for something that `node` can do only once entries are replicated. It may have done so already,
- * and has more time as long as replication to or from it makes progress.
+ * The options of an `expect` for something that `node` can do only once entries are replicated. It may have done so
+ * already, and has more time as long as replication to or from it makes progress.
  */
-export const expectOf = (node: NodeId, what: Watch, within: number, sentence: string): Instruction => ({
-  kind: 'expect',
-  what,
-  within,
-  description: sentence,
+export const afterReplication = (node: NodeId): Parameters<typeof expect>[3] => ({
   mayBeEarly: true,
   progress() {
     const progress = new Progress();
@@ -117,16 +117,16 @@ export const expectOf = (node: NodeId, what: Watch, within: number, sentence: st
   },
 });
 
-/** The same step, but progress earns no more time: for a cost, or a request that later ones might starve. */
-export const strictly = (step: Instruction): Instruction =>
-  step.kind === 'expect' ? { ...step, progress: undefined } : step;
+/** The same instruction, but progress earns no more time: for a cost, or a request that later ones might starve. */
+export const strictly = (instruction: Instruction): Instruction =>
+  instruction.kind === 'expect' ? { ...instruction, progress: undefined } : instruction;
 
 export const mustApply = (node: NodeId, request: raft.ClientRequest, within = PATIENCE): Instruction =>
-  expectOf(
-    node,
+  expect(
     applies(node, request),
     within,
     `${node} does not apply command ${request.seq} from ${request.client} within ${within} ms.`,
+    afterReplication(node),
   );
 
 /** Sends the request and continues after a moment, whatever the outcome. */
@@ -149,7 +149,7 @@ export function mustReply(node: NodeId, request: raft.ClientRequest, result?: st
   const reply = result === undefined ? 'a reply' : `the reply "${result}"`;
   const { type, client, seq } = request;
   const sentence = `The ${type} from "${client}" with seq ${seq} does not receive ${reply} from ${node}.`;
-  return expectOf(node, replies(node, request, result), within, sentence);
+  return expect(replies(node, request, result), within, sentence, afterReplication(node));
 }
 
 export const gets = (node: NodeId, request: raft.ClientRequest, result?: string): Script => [
@@ -180,21 +180,12 @@ export const leads = (node: NodeId): Instruction => may(raft.becomes(node, 'lead
 /** Waits until the server leads and its first requests have been answered. */
 export const settles = (node: NodeId): Script => [leads(node), wait(MOMENT)];
 
-/** A server that has just booted knows of no leader, so it grants its vote in every design. */
-export const reboots = (...nodes: NodeId[]): Script => nodes.map((node) => [crash(node), restart(node)]);
-
-/** Holds back all further messages to and from these servers. */
-export const cutOff = (...nodes: NodeId[]): Script => [hold({ from: nodes }), hold({ to: nodes })];
-
-/** Drops all held messages and restores every link. */
-export const reconnect: Script = [discard({}), heal('late')];
-
 export const catchesUp = (node: NodeId, index: number, within = REPAIR): Instruction =>
-  expectOf(
-    node,
-    typed<ReplicationTypes>().script.status(node, (status) => status.commitIndex >= index),
+  expect(
+    status(node, (it) => it.commitIndex >= index),
     within,
     `After ${within} ms, ${node} has still not committed index ${index}.`,
+    afterReplication(node),
   );
 
 /** A leader that never discards an entry can do without snapshots, but that says nothing about them. */
@@ -223,21 +214,6 @@ export const breaksTie: Script = [
     `No server sends a heartbeat within ${raft.TIMEOUTS_MAX} election timeouts after votes get through again.`,
   ),
 ];
-
-/** The likely cause for `breaksTie`. */
-export const sameTimeouts = cause({
-  text({ handlers }) {
-    const [one, other] = handlers
-      .filter(({ sends }) => sends.some(({ message }) => message.type === 'requestVote'))
-      .slice(-2);
-    if (one === undefined || other === undefined || one.node === other.node || one.event.at !== other.event.at)
-      return undefined;
-    return (
-      `${one.node} and ${other.node} still stand at the same instant, in #${one.n} and #${other.n}. ` +
-      'Draw each timeout afresh from this.random().'
-    );
-  },
-});
 
 /** Whether a message is a heartbeat without entries. */
 export const isEmpty = whereMessage(({ entries }) => entries?.length === 0);

@@ -37,8 +37,8 @@ const wrongYes = quorumCheck('yes', 'A');
 const wrongYesAmongVoters: typeof wrongYes = {
   ...wrongYes,
   check(args, answer) {
-    const [given, servers] = args as [raft.Configuration, string[]]; // the arguments of `isQuorum`
-    return servers.every((id) => given.voters.includes(id)) ? wrongYes.check(args, answer) : undefined;
+    const [{ voters }, servers] = args as [raft.Configuration, string[]]; // the arguments of `isQuorum`
+    return servers.every((id) => voters.includes(id)) ? wrongYes.check(args, answer) : undefined;
   },
 };
 

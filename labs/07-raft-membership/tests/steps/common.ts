@@ -71,7 +71,7 @@ export const refuses = (request: raft.OperatorRequest, reason: raft.Reason, node
 
 /** Any answer will do, even an earlier one, and the rules judge it. A busy leader may refuse a request or queue it. */
 export const isAnswered = (id: number, sentence: string): Instruction =>
-  raft.expectOf('s1', output('s1', { id }), REPAIR, sentence);
+  expect(output('s1', { id }), REPAIR, sentence, raft.afterReplication('s1'));
 /** A request for what is already the case may also be answered with `changed`. */
 export const changesNothing = (request: raft.Change, why: string): Script => [
   ask('s1', request),

@@ -48,13 +48,13 @@ export function machines(
   first: raft.Configuration,
   setups: { readonly [id: NodeId]: Setup } = {},
 ): NodePlan[] {
-  return ids.split(' ').map((id, place) => {
+  return ids.split(' ').map((id, index) => {
     const { log = [], term = 0, ...options } = { ...setups.all, ...setups[id] };
     const entries = entriesOf(log);
     const usual = { heartbeatInterval: raft.INTERVAL, maxEntries: promises.maxEntries.to, compactAfter: null };
     const setup = {
       ...usual,
-      ...(place === 0 ? raft.timeout(200) : LATE),
+      ...(index === 0 ? raft.timeout(200) : LATE),
       ...options,
       configuration: first,
     };

@@ -12,9 +12,9 @@ const { workload } = typed<MembershipTypes>();
 
 /**
  * How many times the operator follows a finished change with its next request at once. After that, it only retries
- * periodically. A few steps reach any goal, but a program whose changes lead nowhere would be asked without end.
+ * periodically. A few changes reach any goal, but a program whose changes lead nowhere would be asked without end.
  */
-const STEPS_MAX = 50;
+const CHANGES_MAX = 50;
 
 interface Setting {
   /** What it asks for until the network heals. */
@@ -39,7 +39,7 @@ export interface Operated {
   readonly leads: { [node: NodeId]: boolean };
   rounds: number;
   /** The changes that have finished since healing. */
-  steps: number;
+  changes: number;
   id: number;
   /** The goal after healing: the server that should become a voter, and the one that should leave the cluster. */
   wish: { readonly joins: NodeId; readonly leaves: NodeId | null } | null;
@@ -109,10 +109,10 @@ export function withOperator(
   clients: Workload<raft.Clients>,
   { kinds, servers, configuration, timeout, healAt }: Setting,
 ): Workload<Operated> {
-  type Step = WorkloadReaction<Operated>;
+  type Reaction = WorkloadReaction<Operated>;
   const pace = draw.pick([0.3, 0.6, 1], 'operator') * timeout;
 
-  function askAround(state: Operated, after: number): Step {
+  function askAround(state: Operated, after: number): Reaction {
     const chanceOf = (node: NodeId) => (state.leads[node] ? 1 : raft.isVoter(state.configuration, node) ? 0.4 : 0.1);
     const asked = servers.filter((node) => draw.chance('asks', state.rounds, node) < chanceOf(node));
     const times = draw.chance('twice', state.rounds) < 0.3 ? [0, after / 10] : [0];
@@ -125,7 +125,7 @@ export function withOperator(
     return { state, requests, wake: [{ after, key: 'operator' }] };
   }
 
-  function insist(state: Operated): Step {
+  function insist(state: Operated): Reaction {
     const request = nextFor(state, kinds.includes('reconfigure'));
     if (request === undefined) return { state };
     const asked = servers.map((node) => ({ node, after: timeout / 20, request: { ...request, id: state.id++ } }));
@@ -137,20 +137,23 @@ export function withOperator(
     return { joins, leaves: kinds.includes('remove') ? draw.pick(without(servers, joins), 'leaves') : null };
   }
 
-  const fromClients = (state: Operated, step: WorkloadReaction<raft.Clients> | undefined): Step => ({ ...step, state });
+  const fromClients = (state: Operated, reaction: WorkloadReaction<raft.Clients> | undefined): Reaction => ({
+    ...reaction,
+    state,
+  });
 
   return workload<Operated>({
     init() {
-      const step = clients.init();
+      const reaction = clients.init();
       const state = {
         demand: { kinds, reads: true, isSteady: false, firstId: 1, burst: 1, changes: 1 },
-        clients: step.state,
+        clients: reaction.state,
         configuration,
         index: 0,
         applied: {},
         leads: {},
         rounds: 0,
-        steps: 0,
+        changes: 0,
         id: 1,
         wish: null,
       };
@@ -158,7 +161,7 @@ export function withOperator(
         { after: timeout, key: 'operator' },
         { after: healAt, key: 'wish' },
       ];
-      return { ...step, state, wake: [...(step.wake ?? []), ...wake] };
+      return { ...reaction, state, wake: [...(reaction.wake ?? []), ...wake] };
     },
     onTime(state, key) {
       if (key === 'operator')
@@ -180,7 +183,7 @@ export function withOperator(
       state.configuration = knownPart(value.command, servers);
       state.index = value.index;
       if (state.wish === null || value.command.next !== null) return { state };
-      return ++state.steps > STEPS_MAX ? { state } : insist(state);
+      return ++state.changes > CHANGES_MAX ? { state } : insist(state);
     },
     onLeftOut: (state, asked) =>
       'id' in asked.request ? { state } : fromClients(state, clients.onLeftOut?.(state.clients, asked)),

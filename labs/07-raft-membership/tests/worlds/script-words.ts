@@ -1,6 +1,6 @@
 /**
- * Requests, entries and steps for this lab's scripts. The steps wait long enough for the slowest design that the
- * handout allows.
+ * Requests, entries and instructions for this lab's scripts. The instructions wait long enough for the slowest design
+ * that the handout allows.
  */
 import { type Instruction, type NodeId, type RequestPlan, type Script, script, typed, type Watch } from '#course';
 import * as raft from '#lab/06-raft-replication';
@@ -30,7 +30,7 @@ export const change = (term: number, voters: string, learners?: string): raft.En
 });
 
 /**
- * A scripted leader whose log is given as entries or as the terms of commands. It sends s1 the entries after
+ * A scripted leader whose `log` lists entries, or just the terms of commands. It sends s1 the entries after
  * `prevLogIndex`, up to `last`.
  */
 export function leaderOf(id: NodeId, term: number, log: readonly (number | raft.Entry)[]) {
@@ -130,20 +130,20 @@ export const mustLead = (node: NodeId, within = CHANGE): Instruction =>
  */
 export const askingOthers = (request: raft.Change, others: string, at: number): RequestPlan[] =>
   [0, 1, 2, 3].flatMap((round) =>
-    others.split(' ').map((node, place) => ({
+    others.split(' ').map((node, index) => ({
       at: at + round * raft.PATIENCE,
       node,
-      request: { ...request, id: 100 + 10 * round + place },
+      request: { ...request, id: 100 + 10 * round + index },
     })),
   );
 
 /** From `from` ms on, each of these servers receives the request at growing intervals. */
 export const retrying = (request: raft.MembershipRequest, servers: string, from = 1600): RequestPlan[] =>
   [0, 400, 1200, 3000, 7000, 15_000, 25_000].flatMap((after, round) =>
-    servers.split(' ').map((node, place) => ({
+    servers.split(' ').map((node, index) => ({
       at: from + after,
       node,
-      request: 'id' in request ? { ...request, id: 100 + 10 * round + place } : request,
+      request: 'id' in request ? { ...request, id: 100 + 10 * round + index } : request,
     })),
   );
 

@@ -1,5 +1,5 @@
 /**
- * `#lab/shared/raft`: the messages, rules, worlds and script steps that labs 05 to 07 share. Each lab adds its own
+ * `#lab/shared/raft`: the messages, rules, worlds and script words that labs 05 to 07 share. Each lab adds its own
  * rules in its own folder, and checks those of lab 05 with `electionRulesKept`. Most rules judge one handler at a time
  * (see `rules/servers.ts`).
  */

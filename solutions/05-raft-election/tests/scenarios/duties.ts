@@ -2,11 +2,11 @@
  * The scenarios that `lab.json` lists under `duties`. Each checks only its duty's rule, so that no other violation ends
  * the run early, and waits long enough for a slow program.
  */
-import { type Script, script, type Test, times, typed } from '#course';
+import { type Script, type Test, times, typed } from '#course';
 import * as raft from '#lab/05-raft-election';
 
-const { ask, assume, crash, expect, sendsMatching, wait } = script;
-const { endsWhen, script: typedSteps } = typed<raft.RaftTypes>();
+const { endsWhen, script } = typed<raft.RaftTypes>();
+const { ask, assume, crash, expect, sendsMatching, status, wait } = script;
 
 /** The time that s1 has for its duty, in ms. */
 const LIMIT = raft.TIMEOUTS_MAX * 200;
@@ -71,7 +71,7 @@ const leftAlone = (id: string, title: string, replies: Script): Test =>
       raft.wins(1),
       replies,
       expect(
-        typedSteps.status('s1', (status) => status?.role !== 'leader'),
+        status('s1', (it) => it?.role !== 'leader'),
         LIMIT,
         `s1 was granted a majority of the votes. Then it heard nothing for ${LIMIT} ms, but did not become a follower.`,
       ),

@@ -3,7 +3,7 @@ import { script, type Test, times, unscored } from '#course';
 import * as raft from '#lab/05-raft-election';
 
 const { amongScripted, appendReply, becomes, heartbeat, partB, requestVote, says, wins } = raft;
-const { crash, may, pause, restart, resume, wait } = script;
+const { crash, may, pause, reboot, resume, wait } = script;
 
 export const timerTests: readonly Test[] = [
   partB.scenario({
@@ -39,8 +39,7 @@ export const timerTests: readonly Test[] = [
       times(3, () => says('p1', appendReply(1), 90)),
       says('p2', appendReply(5, false), (raft.SILENCE + 1) * 200),
       says('p1', appendReply(1)), // a server without timers has no other handler to judge
-      crash('s1'),
-      restart('s1'),
+      reboot('s1'),
       raft.standsAgain('No leader was heard after the restart'),
       crash('s1'),
     ],

@@ -3,7 +3,7 @@ import { type AnyProperty, script, type Test, times, withSubstitutes } from '#co
 import * as raft from '#lab/05-raft-election';
 
 const { amongScripted, appendReply, heartbeat, partA, requestVote, says, stands, voteReply, wins } = raft;
-const { crash, expect, hold, may, pause, release, restart, resume, wait } = script;
+const { expect, hold, may, pause, reboot, release, resume, wait } = script;
 
 const about = (ownRule: AnyProperty, ...others: AnyProperty[]) => ({ ownRule, properties: [ownRule, ...others] });
 
@@ -75,8 +75,7 @@ export const voteScenarios: readonly Test[] = [
       says('p3', voteReply(2)),
       says('p4', voteReply(1)),
       says('p4', voteReply(2)),
-      crash('s1'),
-      restart('s1'),
+      reboot('s1'),
       says('p3', voteReply(2)),
       says('p4', voteReply(2)),
     ],
@@ -103,15 +102,12 @@ export const voteScenarios: readonly Test[] = [
     world: amongScripted(3, 500),
     script: [
       stands(1),
-      crash('s1'),
-      restart('s1'),
+      reboot('s1'),
       says('p1', requestVote(1)),
       says('p1', heartbeat(2)),
-      crash('s1'),
-      restart('s1'),
+      reboot('s1'),
       says('p1', requestVote(9)),
-      crash('s1'),
-      restart('s1'),
+      reboot('s1'),
       says('p2', requestVote(9)),
     ],
   }),

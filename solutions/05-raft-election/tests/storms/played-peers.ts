@@ -25,8 +25,8 @@ export interface Cast {
 /** The key of the draws about a term. The elections go the same way, whatever the first term. */
 const keyOf = (term: number, cast: Cast): string => String(term - cast.term + cast.drawnTerm);
 
-/** A message to or from the peer at this place in `peers`. */
-type Sent = { readonly place: number; readonly message: raft.RaftMessage };
+/** A message to or from the peer at this index in `peers`. */
+type Sent = { readonly index: number; readonly message: raft.RaftMessage };
 
 export type Play = {
   /** How many messages the peers have sent or received. It is also the key of the next draws. */
@@ -34,7 +34,7 @@ export type Play = {
   /** The newest term that s1 has revealed. */
   term: number;
   readonly terms: number[];
-  /** The place of the peer for which s1 has voted, by term. */
+  /** The index of the peer for which s1 has voted, by term. */
   readonly votes: { [term: string]: number };
   readonly asked: Sent[];
   readonly sent: Sent[];
@@ -45,29 +45,29 @@ const S1 = -1;
 /** Who votes for whom. A draw fixes this for every term in advance, so no order of messages can contradict it. */
 function electionsOf(draw: Draw, setting: Cast) {
   const { peers } = setting;
-  const endAt = (place: number) => peers[place]!.end; // every place comes from `peers`
-  const places = [...peers.keys()];
-  const best = places.reduce((one, other) => (raft.isUpToDate(endAt(one), endAt(other)) ? one : other));
-  function voteOf(place: number, term: number): number {
+  const endAt = (index: number) => peers[index]!.end; // every index comes from `peers`
+  const indices = [...peers.keys()];
+  const best = indices.reduce((one, other) => (raft.isUpToDate(endAt(one), endAt(other)) ? one : other));
+  function voteOf(index: number, term: number): number {
     const key = keyOf(term, setting);
-    const rival = draw.chance('best', key) < 0.5 ? best : draw.pick(places, 'rival', key);
+    const rival = draw.chance('best', key) < 0.5 ? best : draw.pick(indices, 'rival', key);
     const [forS1, forRival] = draw.pick(SHARES, 'shares', key);
-    if (place === rival && forRival > 0) return rival;
-    const choice = draw.chance('vote', key, place);
+    if (index === rival && forRival > 0) return rival;
+    const choice = draw.chance('vote', key, index);
     if (choice < forS1) return S1;
-    return choice < forS1 + forRival && raft.isUpToDate(endAt(rival), endAt(place)) ? rival : place;
+    return choice < forS1 + forRival && raft.isUpToDate(endAt(rival), endAt(index)) ? rival : index;
   }
   /** Each peer's requests in this term: as a candidate, and as the leader if it has won. */
   function requestsIn(term: number, { votes, count }: Play): Sent[] {
-    const cast = [...places.map((place) => voteOf(place, term)), votes[term]];
-    return places.flatMap((place) => {
-      if (cast[place] !== place || endAt(place).lastLogTerm >= term) return [];
-      const asks: Sent = { place, message: { type: 'requestVote', term, ...endAt(place) } };
-      const beats: Sent = { place, message: raft.heartbeat(term, count) };
-      return cast.filter((it) => it === place).length >= raft.majorityOf(cast) ? [asks, beats, beats] : [asks];
+    const cast = [...indices.map((index) => voteOf(index, term)), votes[term]];
+    return indices.flatMap((index) => {
+      if (cast[index] !== index || endAt(index).lastLogTerm >= term) return [];
+      const asks: Sent = { index, message: { type: 'requestVote', term, ...endAt(index) } };
+      const beats: Sent = { index, message: raft.heartbeat(term, count) };
+      return cast.filter((it) => it === index).length >= raft.majorityOf(cast) ? [asks, beats, beats] : [asks];
     });
   }
-  return { places, endAt, voteOf, requestsIn };
+  return { indices, endAt, voteOf, requestsIn };
 }
 
 /** The shares of the peers that vote for s1 and for its rival in one term. The others vote for themselves. */
@@ -86,7 +86,7 @@ const JUMPS = [10, 256, 5000, 2 ** 32];
 export function playedPeers(draw: Draw, cast: Cast): Workload<Play> {
   const { peers, options } = cast;
   const { electionTimeoutMin: min, electionTimeoutMax: max } = options;
-  const { places, endAt, voteOf, requestsIn } = electionsOf(draw, cast);
+  const { indices, endAt, voteOf, requestsIn } = electionsOf(draw, cast);
   // Each run has its own temper: from a steady stream of messages to long silences, and from few new terms to many.
   const haste = draw.pick([0.3, 0.6, 0.8, 0.95], 'haste');
   const ambition = draw.pick([0.2, 0.5, 0.8], 'ambition');
@@ -95,26 +95,26 @@ export function playedPeers(draw: Draw, cast: Cast): Workload<Play> {
   const slowness = min * draw.pick([0.05, 0.3, 0.8], 'slowness');
 
   /** What arrives after a request of s1. The peer may have moved to a newer term, or believe that a leader is alive. */
-  function answer(play: Play, { place, message }: Sent): Sent | undefined {
+  function answer(play: Play, { index, message }: Sent): Sent | undefined {
     const happens = (chance: number, key: string) => draw.chance(key, play.count) < chance;
-    const known = Math.max(play.terms[place] ?? 0, message.type === 'preVote' ? 0 : message.term);
+    const known = Math.max(play.terms[index] ?? 0, message.type === 'preVote' ? 0 : message.term);
     const term = happens((0.15 * ambition) / peers.length, 'moved on') ? Math.max(known, play.term) + 1 : known;
-    play.terms[place] = term;
+    play.terms[index] = term;
     if (message.type === 'requestVote') {
-      const isFree = message.term === term && voteOf(place, term) === S1;
-      return { place, message: raft.voteReply(term, isFree && raft.isUpToDate(message, endAt(place))) };
+      const isFree = message.term === term && voteOf(index, term) === S1;
+      return { index, message: raft.voteReply(term, isFree && raft.isUpToDate(message, endAt(index))) };
     }
     if (message.type === 'preVote') {
-      const granted = message.term > term && raft.isUpToDate(message, endAt(place)) && !happens(loyalty, 'loyal');
-      return { place, message: raft.preVoteReply(term, message.term, granted) };
+      const granted = message.term > term && raft.isUpToDate(message, endAt(index)) && !happens(loyalty, 'loyal');
+      return { index, message: raft.preVoteReply(term, message.term, granted) };
     }
     if (message.type !== 'appendEntries') return undefined;
     // In some terms, few of a leader's heartbeats are answered. An old message may arrive instead.
     const key = keyOf(term, cast);
-    const isDeaf = draw.chance('deaf', key, place) < draw.pick([0, 0, 0.5, 1], 'deafness', key);
-    if (isDeaf) return happens(0.8, 'instead') ? play.sent.findLast((it) => it.place === place) : undefined;
+    const isDeaf = draw.chance('deaf', key, index) < draw.pick([0, 0, 0.5, 1], 'deafness', key);
+    if (isDeaf) return happens(0.8, 'instead') ? play.sent.findLast((it) => it.index === index) : undefined;
     const { round } = message;
-    return { place, message: { type: 'appendReply', term, success: message.term === term, round, matchIndex: 0 } };
+    return { index, message: { type: 'appendReply', term, success: message.term === term, round, matchIndex: 0 } };
   }
 
   function request(play: Play, offsets: readonly number[]): Sent | undefined {
@@ -122,9 +122,9 @@ export function playedPeers(draw: Draw, cast: Cast): Workload<Play> {
     const drawn = draw.pick(offsets, 'offset', count);
     const offset = draw.unusual('term increase of', drawn, Math.min(drawn, 10));
     const term = Math.max(1, play.term + offset);
-    const place = draw.pick(places, 'asker', count);
-    if (options.preVote && draw.chance('sounds out', count) < 0.3 && endAt(place).lastLogTerm < term)
-      return { place, message: { type: 'preVote', term, ...endAt(place) } };
+    const index = draw.pick(indices, 'asker', count);
+    if (options.preVote && draw.chance('sounds out', count) < 0.3 && endAt(index).lastLogTerm < term)
+      return { index, message: { type: 'preVote', term, ...endAt(index) } };
     return anyOf(requestsIn(term, play), count);
   }
 
@@ -143,11 +143,11 @@ export function playedPeers(draw: Draw, cast: Cast): Workload<Play> {
   }
 
   function send(play: Play, sent: Sent, after: number) {
-    const { place, message } = sent;
+    const { index, message } = sent;
     play.count++;
     play.sent.push(sent);
-    play.terms[place] = Math.max(play.terms[place] ?? 0, message.term - (message.type === 'preVote' ? 1 : 0));
-    return { node: peers[place]!.id, after, request: { to: 's1', message }, optional: true };
+    play.terms[index] = Math.max(play.terms[index] ?? 0, message.term - (message.type === 'preVote' ? 1 : 0));
+    return { node: peers[index]!.id, after, request: { to: 's1', message }, optional: true };
   }
 
   /**
@@ -177,11 +177,11 @@ export function playedPeers(draw: Draw, cast: Cast): Workload<Play> {
       return { state: play, requests: sent ? [send(play, sent, 0)] : [] };
     },
     onOutput(play, node, output) {
-      const asked = { place: peers.findIndex(({ id }) => id === node), message: output as raft.RaftMessage };
-      const { place, message } = asked;
+      const asked = { index: peers.findIndex(({ id }) => id === node), message: output as raft.RaftMessage };
+      const { index, message } = asked;
       play.count++;
       play.term = Math.max(play.term, message.term - (message.type === 'preVote' ? 1 : 0));
-      if (message.type === 'voteReply' && message.granted) play.votes[message.term] ??= place;
+      if (message.type === 'voteReply' && message.granted) play.votes[message.term] ??= index;
       if (message.type.endsWith('Reply')) return { state: play };
       play.asked.push(asked);
       const reply = answer(play, asked);

@@ -30,14 +30,14 @@ function logOf(draw: Draw, term: number): number[] {
     ),
   );
   const earlier = within(draw, { from: 0, to: length - 1 }, 'earlier');
-  return Array.from({ length }, (_, place) => (place < earlier ? Math.ceil(last / 2) : last));
+  return Array.from({ length }, (_, position) => (position < earlier ? Math.ceil(last / 2) : last));
 }
 
 /** A log that differs from that of s1 by a little or by a lot, in its length, in its last term, or in both. */
-function endNear(draw: Draw, { lastLogIndex: index, lastLogTerm: last }: raft.LogEnd, term: number, place: number) {
-  const lengths = [index, index, index - 1, index + 1, draw.pick(LENGTHS, 'their length', place), 0];
-  const lastLogIndex = Math.min(Math.max(0, draw.pick(lengths, 'differs', place)), promises.entries.to);
-  const lastLogTerm = draw.pick([last, last, last, last - 1, last - 1, last + 1, 2, term], 'their term', place);
+function endNear(draw: Draw, { lastLogIndex: index, lastLogTerm: last }: raft.LogEnd, term: number, position: number) {
+  const lengths = [index, index, index - 1, index + 1, draw.pick(LENGTHS, 'their length', position), 0];
+  const lastLogIndex = Math.min(Math.max(0, draw.pick(lengths, 'differs', position)), promises.entries.to);
+  const lastLogTerm = draw.pick([last, last, last, last - 1, last - 1, last + 1, 2, term], 'their term', position);
   return { lastLogIndex, lastLogTerm: lastLogIndex === 0 ? 0 : Math.min(Math.max(1, lastLogTerm), term) };
 }
 
@@ -70,15 +70,15 @@ function amongPlayed(draw: Draw, has: Mixture, { hasOptions = false, opensWithPr
   const term = drawnTerm > 20 ? draw.unusual('first term', drawnTerm, has('logs') ? 20 : 3) : drawnTerm;
   const log = has('logs') && draw.chance('empty') > 0.1 ? logOf(draw, term) : [];
   const ids = draw.chance('odd ids') < 0.2 ? ODD_IDS : [];
-  const peers = Array.from({ length: size - 1 }, (_, place) => ({
-    id: draw.unusual('server name', ids[place] ?? `p${place + 1}`, `p${place + 1}`),
-    end: log.length === 0 ? raft.endOf([]) : endNear(draw, raft.endOf(log), term, place),
+  const peers = Array.from({ length: size - 1 }, (_, position) => ({
+    id: draw.unusual('server name', ids[position] ?? `p${position + 1}`, `p${position + 1}`),
+    end: log.length === 0 ? raft.endOf([]) : endNear(draw, raft.endOf(log), term, position),
   }));
   // The shrinker keeps the nodes that options name. A smaller cluster would have other majorities.
   const named = { peers: ['s1', ...peers.map(({ id }) => id)] };
   const nodes = peers.map(({ id }) => ({ id, role: 'played', options: named }));
   const own = raft.server('s1', { ...options, term, log });
-  const place = draw.integer(0, size - 1, 'place');
+  const position = draw.integer(0, size - 1, 'place');
 
   // A few runs are long, for whatever a server accumulates.
   const length = draw.chance('long') < 0.03 ? 8 : 1;
@@ -92,7 +92,7 @@ function amongPlayed(draw: Draw, has: Mixture, { hasOptions = false, opensWithPr
   }));
   return {
     plan: {
-      nodes: [...nodes.slice(0, place), own, ...nodes.slice(place)],
+      nodes: [...nodes.slice(0, position), own, ...nodes.slice(position)],
       network: { delay: [min / 100, min / 20], filters },
       faults,
       ...(opensWithPreVotes && { requests: preVotes }),

@@ -74,7 +74,7 @@ export function secondReign(
       isLate ? hold({ from: 's2' }) : [],
       tries('s1', put('cy', 1, 'c')),
       hold({ to: 's2' }),
-      scriptedLeader('p1', 2, [2]).sends(0, 1),
+      scriptedLeader('p1', 2, [2]).sendsEntries(0, 1),
       between,
       wins(3),
       release({ from: 's2' }),
@@ -113,7 +113,13 @@ export const appendTests: readonly Test[] = [
     title: 'a follower receives three entries; then an older request and an older heartbeat arrive',
     ownRule: raft.matchingEntriesKept,
     world: raft.reliable(servers([{}], 2)),
-    script: [first.sends(0, 3), first.sends(0, 1), first.sends(0, 0), second.sends(1, 2), second.sends(2, 3)],
+    script: [
+      first.sendsEntries(0, 3),
+      first.sendsEntries(0, 1),
+      first.sendsEntries(0, 0),
+      second.sendsEntries(1, 2),
+      second.sendsEntries(2, 3),
+    ],
   }),
 
   /** openraft@9540c904. */
@@ -124,7 +130,13 @@ export const appendTests: readonly Test[] = [
       'then one that matches at the start but not at the end',
     ownRule: raft.entriesStored,
     world: raft.reliable(servers([{}], 2)),
-    script: [first.sends(0, 2), first.sends(1, 4), second.sends(0, 3), first.sends(2, 4), second.sends(3, 3, 3)],
+    script: [
+      first.sendsEntries(0, 2),
+      first.sendsEntries(1, 4),
+      second.sendsEntries(0, 3),
+      first.sendsEntries(2, 4),
+      second.sendsEntries(3, 3, 3),
+    ],
   }),
 
   /** scylla#9965, CCF. */
@@ -134,11 +146,11 @@ export const appendTests: readonly Test[] = [
     ownRule: raft.followerCommit,
     world: raft.reliable(servers([{}], 2)),
     script: [
-      first.sends(0, 4),
-      second.sends(1, 1, 3),
-      second.sends(1, 2, 3),
-      second.sends(3, 3, 3),
-      second.sends(2, 3, 3),
+      first.sendsEntries(0, 4),
+      second.sendsEntries(1, 1, 3),
+      second.sendsEntries(1, 2, 3),
+      second.sendsEntries(3, 3, 3),
+      second.sendsEntries(2, 3, 3),
     ],
   }),
 
@@ -147,7 +159,13 @@ export const appendTests: readonly Test[] = [
     title: 'a follower with stale entries campaigns, and hears from the winner of that same term',
     ownRule: raft.consistencyCheck,
     world: raft.reliable(servers([{}], 2)),
-    script: [first.sends(0, 4), raft.stands(2), second.sends(3, 3), second.sends(1, 1, 3), second.sends(1, 3, 3)],
+    script: [
+      first.sendsEntries(0, 4),
+      raft.stands(2),
+      second.sendsEntries(3, 3),
+      second.sendsEntries(1, 1, 3),
+      second.sendsEntries(1, 3, 3),
+    ],
   }),
 
   partA.scenario({
@@ -166,7 +184,12 @@ export const appendTests: readonly Test[] = [
     title: 'a new leader has a lower commitIndex than its follower; later it resends committed entries',
     ownRule: raft.followerCommit,
     world: raft.reliable(servers([{}], 2)),
-    script: [first.sends(0, 2, 2), second.sends(2, 2, 1), second.sends(0, 1, 3), second.sends(1, 3, 3)],
+    script: [
+      first.sendsEntries(0, 2, 2),
+      second.sendsEntries(2, 2, 1),
+      second.sendsEntries(0, 1, 3),
+      second.sendsEntries(1, 3, 3),
+    ],
   }),
 
   partA.scenario({
@@ -252,7 +275,7 @@ export const appendTests: readonly Test[] = [
       heal(),
       hold({ from: 's1', where: whereMessage(({ entries }) => entries?.some(({ term }) => term > 3) ?? false) }),
       wait(600),
-      scriptedLeader('p1', 20, [1, 3, 20]).sends(1, 3, 1),
+      scriptedLeader('p1', 20, [1, 3, 20]).sendsEntries(1, 3, 1),
     ],
   }),
 

@@ -48,7 +48,7 @@ const figure7 = {
   f: [1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3],
 };
 
-/** The given number of entries for each of these terms. */
+/** This many entries for each of these terms. */
 const each = (count: number, ...terms: number[]): number[] => terms.flatMap((term) => Array(count).fill(term));
 
 /** More commands than fit in a typical request window. */
@@ -76,10 +76,12 @@ export const catchUpTests: readonly Test[] = [
     ownRule: raft.durableBeforeReply,
     properties: [raft.conflictHints],
     world: raft.reliable(servers([{ term: 2, log: [1, 1] }], 2)),
-    script: [leader.sends(2, 2), leader.sends(1, 2, 1), leader.sends(2, 4, 2), leader.sends(4, 4, 4)].map((sends) => [
-      sends,
-      reboot('s1'),
-    ]),
+    script: [
+      leader.sendsEntries(2, 2),
+      leader.sendsEntries(1, 2, 1),
+      leader.sendsEntries(2, 4, 2),
+      leader.sendsEntries(4, 4, 4),
+    ].map((sends) => [sends, reboot('s1')]),
   }),
 
   partB.scenario({
@@ -88,10 +90,10 @@ export const catchUpTests: readonly Test[] = [
     ownRule: raft.followerCommit,
     world: raft.reliable(servers([{ term: 2, log: [1, 1, 1] }], 2)),
     script: [
-      leader.sends(1, 1, 4),
+      leader.sendsEntries(1, 1, 4),
       raft.says('p2', raft.requestVote(3, [1, 2, 2, 2])), // the vote makes earlier lazy writes durable
       reboot('s1'),
-      raft.scriptedLeader('p2', 3, [1, 2, 2, 2]).sends(1, 4, 4),
+      raft.scriptedLeader('p2', 3, [1, 2, 2, 2]).sendsEntries(1, 4, 4),
     ],
   }),
 
@@ -101,8 +103,8 @@ export const catchUpTests: readonly Test[] = [
     ownRule: raft.durableBeforeReply,
     world: raft.reliable(servers([{}], 2)),
     script: crashesInTurn((current, deposed, last) => [
-      deposed.sends(last - 4, last),
-      current.sends(last - 4, last - 2, last),
+      deposed.sendsEntries(last - 4, last),
+      current.sendsEntries(last - 4, last - 2, last),
     ]),
   }),
 

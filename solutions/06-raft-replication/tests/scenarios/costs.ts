@@ -3,7 +3,7 @@ import { script, type Test, times } from '#course';
 import * as raft from '#lab/06-raft-replication';
 
 const { leads, mustApply, partB, put, servers, strictly } = raft;
-const { ask, may, wait } = script;
+const { ask, expect, may, wait } = script;
 
 /** In ms. The whole script fits into a few of these heartbeat intervals. */
 const LONG_INTERVAL = 300;
@@ -112,11 +112,11 @@ export const costTests: readonly Test[] = [
       leads('s1'),
       ask('s1', put('ann', 1, 'a')),
       strictly(
-        raft.expectOf(
-          's2',
+        expect(
           raft.applies('s2', put('ann', 1, 'a')),
           raft.REPAIR,
           `s2 takes too long to catch up: it does not apply command 1 from ann within ${raft.REPAIR} ms.`,
+          raft.afterReplication('s2'),
         ),
       ),
     ],

@@ -36,6 +36,6 @@ export const crashesInTurn = (round: (current: Leader, deposed: Leader, last: nu
       restart('s1'),
       says('p2', requestVote(term, nth % 2 === 0 ? log.slice(0, -1) : stale)),
       interrupted,
-      [3, 2].map((n) => current.sends(last - n, last, last)),
+      [3, 2].map((n) => current.sendsEntries(last - n, last, last)),
     ];
   });

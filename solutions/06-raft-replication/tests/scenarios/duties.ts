@@ -49,7 +49,7 @@ const moreCommands = Array.from({ length: 4 }, (_, i) => ({
   request: put('cy', i + 1, 'c'),
 }));
 
-/** The logs are given as the terms of their entries. The third server never answers. */
+/** Each log lists the terms of its entries. The third server never answers. */
 const needsFollower = (leader: readonly number[], follower: readonly number[]) => ({
   ownRule: raft.appliedInTheEnd,
   world: raft.reliable(

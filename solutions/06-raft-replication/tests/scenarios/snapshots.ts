@@ -25,13 +25,13 @@ export const snapshotTests: readonly Test[] = [
     ownRule: raft.snapshotInstalled,
     world: raft.reliable(follower([], 2)),
     script: [
-      leader.sends(0, 5),
+      leader.sendsEntries(0, 5),
       leader.sendsSnapshot(3),
       leader.sendsSnapshot(2),
-      leader.sends(5, 6, 5),
-      leader.sends(6, 6, 6),
+      leader.sendsEntries(5, 6, 5),
+      leader.sendsEntries(6, 6, 6),
       leader.sendsSnapshot(5),
-      leader.sends(6, 7, 7),
+      leader.sendsEntries(6, 7, 7),
       says('p2', raft.heartbeat(4)),
       leader.sendsSnapshot(7),
       leader.sendsSnapshot(8),
@@ -43,7 +43,7 @@ export const snapshotTests: readonly Test[] = [
     title: 'a follower without a snapshot of its own receives one that ends before its commitIndex',
     ownRule: raft.snapshotInstalled,
     world: raft.reliable(follower()),
-    script: [leader.sends(0, 6, 5), leader.sendsSnapshot(3), leader.sends(6, 6, 6)],
+    script: [leader.sendsEntries(0, 6, 5), leader.sendsSnapshot(3), leader.sendsEntries(6, 6, 6)],
   }),
 
   partD.scenario({
@@ -51,7 +51,12 @@ export const snapshotTests: readonly Test[] = [
     title: 'a follower receives a snapshot, then entries that it covers and some that extend beyond it',
     ownRule: raft.snapshotInstalled,
     world: raft.reliable(follower([], 2)),
-    script: [leader.sendsSnapshot(4), leader.sends(0, 2), leader.sends(2, 6, 4), leader.sends(4, 8, 8)],
+    script: [
+      leader.sendsSnapshot(4),
+      leader.sendsEntries(0, 2),
+      leader.sendsEntries(2, 6, 4),
+      leader.sendsEntries(4, 8, 8),
+    ],
   }),
 
   partD.scenario({
@@ -77,7 +82,10 @@ export const snapshotTests: readonly Test[] = [
     title: 'a follower crashes after each effect of a compaction in turn',
     ownRule: raft.snapshotDurable,
     world: raft.reliable(follower([], 2)),
-    script: crashesInTurn((current, _, last) => [current.sends(last - 4, last), current.sends(last, last, last - 2)]),
+    script: crashesInTurn((current, _, last) => [
+      current.sendsEntries(last - 4, last),
+      current.sendsEntries(last, last, last - 2),
+    ]),
   }),
 
   partD.scenario({
@@ -85,7 +93,10 @@ export const snapshotTests: readonly Test[] = [
     title: 'a follower with a conflicting log crashes after each effect of an installation in turn',
     ownRule: raft.snapshotDurable,
     world: raft.reliable(follower([], 2)),
-    script: crashesInTurn((current, deposed, last) => [deposed.sends(last - 4, last), current.sendsSnapshot(last - 2)]),
+    script: crashesInTurn((current, deposed, last) => [
+      deposed.sendsEntries(last - 4, last),
+      current.sendsSnapshot(last - 2),
+    ]),
   }),
 
   partD.scenario({
@@ -93,7 +104,10 @@ export const snapshotTests: readonly Test[] = [
     title: 'a follower crashes while it installs a snapshot that conflicts with the first entry of its log',
     ownRule: raft.snapshotDurable,
     world: raft.reliable(follower([], 1)),
-    script: crashesInTurn((current, deposed, last) => [deposed.sends(last - 4, last), current.sendsSnapshot(last - 3)]),
+    script: crashesInTurn((current, deposed, last) => [
+      deposed.sendsEntries(last - 4, last),
+      current.sendsSnapshot(last - 3),
+    ]),
   }),
 
   partD.scenario({

@@ -10,7 +10,7 @@ const bobPuts = put('bob', 1, 'b');
 const oldRead = ask('s1', read('ann', 2));
 const oldCommand = ask('s1', command);
 
-/** These steps happen while ann's latest request waits. */
+/** `meanwhile` happens while ann's latest request waits. */
 const followedBy = (latest: raft.ClientRequest, ...meanwhile: Script): Script => [
   ask('s1', latest),
   wait(1),

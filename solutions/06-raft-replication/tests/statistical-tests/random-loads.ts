@@ -48,10 +48,10 @@ const limits: readonly (readonly [AnyProperty, string])[] = [
 ];
 
 /** Folds each of the `limits`. A violation replaces its state. */
-const stepOf = (kind: string) => (states: unknown[], fact: never) => {
-  for (const [place, [rule]] of limits.entries()) {
-    const step = rule.on[kind as keyof typeof rule.on];
-    if (step !== undefined && !(states[place] instanceof Violation)) states[place] = step(states[place], fact);
+const foldAll = (kind: string) => (states: unknown[], fact: never) => {
+  for (const [index, [rule]] of limits.entries()) {
+    const onFact = rule.on[kind as keyof typeof rule.on];
+    if (onFact !== undefined && !(states[index] instanceof Violation)) states[index] = onFact(states[index], fact);
   }
   return states;
 };
@@ -66,10 +66,10 @@ export const randomLoads: readonly Test[] = [
     world: commandsOnly,
     fold: {
       initial: (context) => limits.map(([rule]) => rule.initial(context)),
-      on: Object.fromEntries(limits.flatMap(([rule]) => Object.keys(rule.on)).map((kind) => [kind, stepOf(kind)])),
+      on: Object.fromEntries(limits.flatMap(([rule]) => Object.keys(rule.on)).map((kind) => [kind, foldAll(kind)])),
     },
-    metrics: limits.map(([rule, unit], place) => ({
-      of: (states: unknown[]) => (states[place] instanceof Violation ? 100 : 0),
+    metrics: limits.map(([rule, unit], index) => ({
+      of: (states: unknown[]) => (states[index] instanceof Violation ? 100 : 0),
       unit,
       held: { rule, reference: { mean: 0, tolerance: 0, runs: LOADS, atMost: true } },
     })),

@@ -120,14 +120,15 @@ function withLogs(draw: Draw, nodes: readonly NodePlan[], crowd: raft.Crowd, len
   const termAt = (index: number) => Math.ceil(index / perTerm);
   const log = Array.from({ length }, (_, i) => ({ term: termAt(i + 1), command: raft.commandOf(crowd.newcomer()) }));
   const keys = [['hardState', { currentTerm: termAt(length), votedFor: null }]] as const;
-  return nodes.map((node, place) => {
-    const lacks = place === 0 ? 0 : draw.pick([0, 0, 3, draw.integer(0, length, 'lacks', place), length], 'has', place);
+  return nodes.map((node, position) => {
+    const lacks =
+      position === 0 ? 0 : draw.pick([0, 0, 3, draw.integer(0, length, 'lacks', position), length], 'has', position);
     const entries: raft.Entry[] = log.slice(0, Math.max(0, length - lacks));
     // The leader of the last term in its prefix may have gone on, without reaching anybody else.
     const { term = 0 } = entries.at(-1) ?? {};
-    if (term > 0 && term < termAt(length) && draw.chance('tail', place) < 0.6) {
+    if (term > 0 && term < termAt(length) && draw.chance('tail', position) < 0.6) {
       entries.push(...log.slice(entries.length, term * perTerm));
-      const end = draw.integer(entries.length, length, 'tail ends', place);
+      const end = draw.integer(entries.length, length, 'tail ends', position);
       while (entries.length < end) entries.push(raft.oldEntry(entries.length + 1, term));
     }
     return { ...node, storage: { keys, logs: entries.length === 0 ? [] : [['log', 1, entries]] } };
@@ -179,14 +180,14 @@ function underLoad(draw: Draw, has: Mixture, hasSnapshots: boolean): PlannedWorl
   const idle =
     large === 'outage' ? Math.min(OUTAGE - 1000, interval * draw.integer(1, interval === 300 ? 9 : 900, 'idle')) : 0;
   const healAt = start + backlog * gap + idle + interval * draw.between(0, 0.2, 'heals');
-  const faults = followers.flatMap((node, place): Fault[] => {
-    const at = start + gap * backlog * draw.pick([0, 0, 0, 0.5], 'leaves', place);
+  const faults = followers.flatMap((node, position): Fault[] => {
+    const at = start + gap * backlog * draw.pick([0, 0, 0, 0.5], 'leaves', position);
     const lasts = { kind: 'partition', at, for: healAt - at, oneWay: true } as const;
-    const crash = { kind: 'crash', node, at, u: draw.chance('u', place), waitMs: gap / 2 } as const;
+    const crash = { kind: 'crash', node, at, u: draw.chance('u', position), waitMs: gap / 2 } as const;
     const unheard = { ...lasts, sides: [[node], ['s1']] } as const;
     const away = [crash, unheard, idle > 0 ? crash : ({ ...lasts, sides: [['s1'], [node]] } as const)];
-    const isAway = place === 0 || draw.chance('all fail') < (hasSnapshots ? 0.1 : 0.4);
-    return isAway ? [draw.pick<Fault>(away, 'fault', place)] : [];
+    const isAway = position === 0 || draw.chance('all fail') < (hasSnapshots ? 0.1 : 0.4);
+    return isAway ? [draw.pick<Fault>(away, 'fault', position)] : [];
   });
   // At least as long as a read may take. With slow heartbeats, more than a minute, which sessions must outlast.
   const rest = interval * (interval === 300 ? draw.integer(205, 260, 'rest') : draw.between(4, 5, 'rest'));

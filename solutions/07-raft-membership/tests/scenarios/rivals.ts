@@ -17,7 +17,7 @@ const FIVE = ['s1', 's2', 's3', 's4', 's5'];
 export const growing = (log: readonly raft.Entry[], [rival = '', ...others]: readonly string[], all = {}) =>
   machines(FIVE.join(' '), configuration('s1 s2 s3', 's4 s5'), {
     all: { ...all, log: [1, ...log] },
-    ...Object.fromEntries(others.map((id, place) => [id, raft.timeout(260 + 50 * place)])),
+    ...Object.fromEntries(others.map((id, index) => [id, raft.timeout(260 + 50 * index)])),
     [rival]: raft.timeout(230),
   });
 

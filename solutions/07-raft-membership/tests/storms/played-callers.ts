@@ -84,7 +84,7 @@ export class Callers {
     return isUnwanted ? { type: 'addLearner', server: 'p1' } : request;
   }
 
-  step(tick: Tick): void {
+  onTick(tick: Tick): void {
     const { draw } = this;
     const { demand, options } = this.setting;
     const { episode, nth, key } = tick;

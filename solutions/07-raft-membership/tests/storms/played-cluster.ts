@@ -1,5 +1,5 @@
 /**
- * The played servers as an adversary: which of their legal steps they take, and what becomes of their replies. They
+ * The played servers as an adversary: which of their legal moves they make, and what becomes of their replies. They
  * keep Raft's rules, so whatever they send is legal, even in a shrunk run.
  */
 
@@ -130,9 +130,9 @@ export class Cluster {
     else this.send(leader.id, leader.entriesAfter(term, prev, last, this.round++));
   }
 
-  // ── Steps of their own ────────────────────────────────────────────────────────────────────────────────────────────
+  // ── Moves of their own ────────────────────────────────────────────────────────────────────────────────────────────
 
-  step(tick: Tick): void {
+  onTick(tick: Tick): void {
     const { draw, rival } = this;
     const { episode, nth, key } = tick;
     this.tick = tick;

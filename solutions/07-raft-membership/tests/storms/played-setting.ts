@@ -131,8 +131,8 @@ export function settingOf(draw: Draw, has: Mixture, checkQuorum: boolean): Setti
     startsOutside ? size - 1 : size,
     draw.pick(size > 6 ? [size - 7, size - 3, size, size, size] : voters, 'voters'),
   );
-  const place = startsOutside ? count : draw.integer(0, count - 1, 'place');
-  const order = played.toSpliced(place, 0, JUDGED);
+  const position = startsOutside ? count : draw.integer(0, count - 1, 'place');
+  const order = played.toSpliced(position, 0, JUDGED);
   const learners = order.slice(count).filter((id) => draw.chance('learner', id) < 0.75);
   const configuration = { voters: order.slice(0, count), next: null, learners };
   const machines = [JUDGED, ...played];

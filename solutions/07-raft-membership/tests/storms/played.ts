@@ -42,7 +42,7 @@ interface Play {
 function workloadOf(draw: Draw, setting: Setting, ticks: readonly Tick[], healAt: number) {
   const { demand, options } = setting;
   const period = 2 * options.heartbeatInterval;
-  const stepOf = (state: Play) => ({ state, requests: state.outbox.splice(0) });
+  const reactionOf = (state: Play) => ({ state, requests: state.outbox.splice(0) });
   return workload<Play>({
     init() {
       const outbox: WorkloadRequest[] = [];
@@ -57,12 +57,12 @@ function workloadOf(draw: Draw, setting: Setting, ticks: readonly Tick[], healAt
     },
     onTime(state, key) {
       const tick = ticks[Number(key)];
-      if (tick !== undefined) for (const actor of [state.cluster, state.callers]) actor.step(tick);
+      if (tick !== undefined) for (const actor of [state.cluster, state.callers]) actor.onTick(tick);
       state.isLate ||= key === 'late';
-      if (key !== 'healed') return stepOf(state);
+      if (key !== 'healed') return reactionOf(state);
       state.cluster.heal();
       state.callers.insist(period);
-      return { ...stepOf(state), wake: [{ after: period, key }] };
+      return { ...reactionOf(state), wake: [{ after: period, key }] };
     },
     onOutput(state, node, output) {
       if (output.type === 'applied') state.cluster.noteApplied(output);
@@ -71,7 +71,7 @@ function workloadOf(draw: Draw, setting: Setting, ticks: readonly Tick[], healAt
         state.cluster.receive(node, output as raft.RaftMessage); // see `Types`
         state.callers.overhear(output as raft.RaftMessage);
       }
-      return stepOf(state);
+      return reactionOf(state);
     },
   });
 }

@@ -102,18 +102,18 @@ export function timesOf(draw: Draw) {
 /** A world for storms: each run has its own cluster, times, and mixture of faults. */
 export function rough(draw: Draw, { timeouts, logs = false, heals, sizes, ours, ...switches }: Rough): PlannedWorld {
   const size = pickSize(draw, sizes ?? [1, 2, 3, 3, 3, 4, 4, 4, 5, 5, 5, 6, 7], 'servers');
-  const numbered = (place: number) => `${place + 1}`;
+  const numbered = (index: number) => `${index + 1}`;
   const names = draw.chance('odd ids') < 0.1 ? textsOf(draw, promises.ids, size, numbered) : undefined;
   const ids = Array.from(
     { length: size },
-    (_, place) => `${ours?.includes(place) ? 'r' : 's'}${names?.[place] ?? numbered(place)}`,
+    (_, index) => `${ours?.includes(index) ? 'r' : 's'}${names?.[index] ?? numbered(index)}`,
   );
   const options = { ...timesOf(draw), ...switches };
   const { electionTimeoutMin: min, electionTimeoutMax: max, heartbeatInterval } = options;
   const stored = storedBy(draw, size, logs);
-  const nodes = ids.map((id, place) => ({
-    ...server(id, { ...options, ...stored[place] }),
-    clock: { offset: draw.integer(0, 5000, 'offset', place), rate: 1 + DRIFT * draw.integer(-1, 1, 'rate', place) },
+  const nodes = ids.map((id, index) => ({
+    ...server(id, { ...options, ...stored[index] }),
+    clock: { offset: draw.integer(0, 5000, 'offset', index), rate: 1 + DRIFT * draw.integer(-1, 1, 'rate', index) },
   }));
   const span = timeouts * max;
   const drawn = drawFaults(draw, faultProfile(size, max), { nodes: ids, before: span });
@@ -141,10 +141,10 @@ function storedBy(draw: Draw, size: number, hasLogs: boolean): Setup[] {
     const added = Array.from({ length: draw.integer(1, 7, 'adds', key) }, () => term);
     leaders.push([...kept, ...added].slice(0, promises.entries.to));
   }
-  return Array.from({ length: size }, (_, place) => {
-    const log = draw.pick(leaders, 'log', place);
-    const length = Math.max(0, log.length - draw.pick([0, 0, 1, 3], 'lags', place));
-    return { term: least + draw.integer(0, spread, 'ahead', place), log: log.slice(0, length) };
+  return Array.from({ length: size }, (_, index) => {
+    const log = draw.pick(leaders, 'log', index);
+    const length = Math.max(0, log.length - draw.pick([0, 0, 1, 3], 'lags', index));
+    return { term: least + draw.integer(0, spread, 'ahead', index), log: log.slice(0, length) };
   });
 }
 

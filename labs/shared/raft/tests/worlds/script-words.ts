@@ -1,11 +1,11 @@
 /** Messages and instructions for scripts in which the peers of s1 are scripted. */
-import { type Instruction, type NodeId, type Script, script, typed, type Watch } from '#course';
+import { type Instruction, type NodeId, type Script, script, type Watch } from '#course';
 import type { RaftMessage, Role } from '../../messages.ts';
-import { endOf, type RaftTypes } from '../protocol.ts';
+import { endOf } from '../protocol.ts';
 import { SILENCE } from '../rules/timeouts.ts';
 import { DELAY } from './clusters.ts';
 
-const { ask, assume, expect, may, sendsMatching, wait } = script;
+const { ask, assume, expect, may, sendsMatching, status, wait } = script;
 
 /** `log`: the terms of the sender's entries. */
 export const requestVote = (term: number, log: readonly number[] = []): RaftMessage => ({
@@ -57,7 +57,7 @@ export function says(from: NodeId, message: RaftMessage, ms = ARRIVED): Script {
 
 /** The server changes to this role, in this term or in any. */
 export const becomes = (node: NodeId, role: Role, term?: number): Watch =>
-  typed<RaftTypes>().script.status(node, (it) => it?.role === role && (term === undefined || it?.term === term));
+  status(node, term === undefined ? { role } : { role, term });
 
 /** Waits for s1 to time out. The limit is generous, because a separate rule catches timeouts that are too long. */
 export const stands = (term: number, role: Role = 'candidate'): Instruction =>
