@@ -1,3 +1,4 @@
+import { filters } from '#course';
 import { type Figure, figure } from '#figure';
 import * as gossip from '#lab/03-gossip';
 
@@ -53,10 +54,7 @@ export const lostMail = figure({
     nodes: gossip.sites(['a', 'b', 'c']),
     network: {
       delay: 5,
-      filters: [
-        { from: 'a', to: 'c', then: { kind: 'deliver', delay: 30 } },
-        { from: 'b', to: 'a', then: { kind: 'drop' } },
-      ],
+      filters: [filters.delay({ from: 'a', to: 'c' }, 30), filters.drop({ from: 'b', to: 'a' })],
     },
     requests: [update(10, 'a', 'x', 'red'), update(20, 'b', 'x', 'blue'), ...askAll(1000, ['a'], ['x'])],
     until: 1010,

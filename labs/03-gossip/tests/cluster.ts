@@ -1,6 +1,6 @@
 /** How `lockstep cluster` runs this lab as real processes. */
 import { allow, type Deployment, type Json, numbered, type OptionRanges } from '#course';
-import { partA, partB, partC, partD } from './rules/protocols.ts';
+import { partA, partB, partC, partD } from './protocol.ts';
 import { promises } from './worlds/domain.ts';
 
 const k = allow.between(promises.k);

@@ -1,7 +1,7 @@
 /** Each site's copy of the database, and where each entry came from, which shows how an update spreads. */
 import { type Box, type DrawPicture, explainsDashes, legendOf, type NodeView, type PictureRow } from '#course';
+import { type GossipTypes, isScripted } from './protocol.ts';
 import { compare, entriesOf, isSame, keyIn, type Told } from './rules/entries.ts';
-import { type GossipTypes, isScripted } from './rules/protocols.ts';
 
 type Site = NodeView<GossipTypes>;
 

@@ -2,8 +2,11 @@
  * This lab's public tests. Their rules are in `rules/`. `npx lockstep grade 03` also runs hidden tests, which check the
  * same rules with more schedules.
  */
+
 import { propertyTest, script, type Test } from '#course';
 import * as gossip from './index.ts';
+
+const { expect, heal, hold, never, wait } = script;
 
 // ── A. Direct mail ──────────────────────────────────────────────────────────────────────────────────────────────────
 
@@ -40,12 +43,12 @@ const mailOrder = gossip.partA.scenario({
     workload: gossip.owed(gossip.askAll(300, three, ['x'])),
   },
   script: [
-    script.hold({ from: 'n2', to: 'n1' }),
-    gossip.ask(gossip.update(0, 'n2', 'x', 'old')),
-    script.wait(20),
-    gossip.ask(gossip.update(20, 'n10', 'x', 'new')),
-    script.wait(20),
-    script.releaseAll,
+    hold({ from: 'n2', to: 'n1' }),
+    gossip.askToUpdate('n2', 'x', 'old'),
+    wait(20),
+    gossip.askToUpdate('n10', 'x', 'new'),
+    wait(20),
+    heal('late'),
   ],
 });
 
@@ -89,21 +92,21 @@ const direction = (exchange: gossip.Exchange) =>
     ownRule: gossip.exchangeDirection,
     world: gossip.calm(['n2', 'n10'], { exchange }, { until: 300 }),
     script: [
-      gossip.ask(gossip.update(0, 'n10', 'y', 'v2')),
+      gossip.askToUpdate('n10', 'y', 'v2'),
       gossip.storesItsOwn('n10', 'v2'),
-      gossip.ask(gossip.update(0, 'n2', 'x', 'v1')),
+      gossip.askToUpdate('n2', 'x', 'v1'),
       gossip.storesItsOwn('n2', 'v1'),
-      gossip.ask(gossip.cycle(0, 'n2', 1)),
+      gossip.askToCycle('n2', 1),
       exchange === 'pull'
-        ? script.never(gossip.stores('n10', 'v1'), 100, 'n2 pulled, but its entry for x travelled to n10.')
-        : script.expect(
+        ? never(gossip.stores('n10', 'v1'), 100, 'n2 pulled, but its entry for x travelled to n10.')
+        : expect(
             gossip.stores('n10', 'v1'),
             100,
             `n2 was asked to start an exchange (${exchange}), but n10 did not store n2's entry for x.`,
           ),
       exchange === 'push'
-        ? script.never(gossip.stores('n2', 'v2'), 100, 'n2 pushed, but the entry for y travelled from n10 to n2.')
-        : script.expect(
+        ? never(gossip.stores('n2', 'v2'), 100, 'n2 pushed, but the entry for y travelled from n10 to n2.')
+        : expect(
             gossip.stores('n2', 'v2'),
             100,
             `n2 was asked to start an exchange (${exchange}), but it did not store n10's entry for y.`,
@@ -141,9 +144,9 @@ const twoSites = gossip.partC.scenario({
     },
     workload: gossip.rounds(['a', 'b'], { most: 6 }),
   },
-  script: ['v1', 'v2'].flatMap((value) => [
+  script: ['v1', 'v2'].map((value) => [
     gossip.storesItsOwn('a', value),
-    script.expect(
+    expect(
       gossip.stores('b', value),
       150,
       `${value} was assigned at a, whose only partner is b, but b did not store it in cycle 1.`,
@@ -172,5 +175,5 @@ export const publicTests: readonly Test[] = [
   twoSites,
   fourSites,
   gossip.whileAway(300),
-  gossip.certificateStorm('gentle-certificates', [4, 5], 13),
+  gossip.certificateStorm({ id: 'gentle-certificates', sites: [4, 5], seeds: 13 }),
 ];

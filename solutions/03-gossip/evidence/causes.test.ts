@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { refOf } from '../../../grader/engine/trace/events.ts';
 import { notExchanged } from '../../../labs/03-gossip/tests/causes/exchanges.ts';
-import type { Run } from '../../../labs/03-gossip/tests/causes/runs.ts';
+import type { Run } from '../../../labs/03-gossip/tests/causes/run.ts';
 
 /** n2 stores an entry and sends n1 a checksum, which n1 does not answer. `restart` is relative to the sending. */
 function runWith(restart: 'never' | 'before' | 'after'): Run {

@@ -3,39 +3,77 @@
  * students can read them. Add a new rule there, with one accepted and one violating history in `rules.txt`.
  */
 import type { Test } from '#course';
-import { antiEntropyTests } from './anti-entropy.ts';
-import { bursts } from './bursts.ts';
-import { certificateTests } from './certificates.ts';
-import { equalUpdates } from './equal-updates.ts';
-import { lastUpdates } from './last-updates.ts';
-import { mailTests } from './mail.ts';
-import { metrics } from './metrics.ts';
-import { rumourTests } from './rumours.ts';
-import { scriptedStorms } from './scripted-storms.ts';
-import { sizes } from './sizes.ts';
+import { everyMerge } from './model-checks.ts';
+import { newerTest } from './property-tests.ts';
+import { deletionsAfterBursts, olderMailLast } from './scenarios/bursts.ts';
+import { aftermathScenarios, deletionScenarios, expiryScenarios } from './scenarios/certificates.ts';
+import { crashScenarios } from './scenarios/crashes.ts';
+import { cycleScenarios } from './scenarios/cycles.ts';
+import { oneUpdate } from './scenarios/duties.ts';
+import { equalUpdates } from './scenarios/equal-updates.ts';
+import { exchangeScenarios } from './scenarios/exchanges.ts';
+import { lateMessages } from './scenarios/late-messages.ts';
+import { sameInstant } from './scenarios/mail.ts';
+import { overlapScenarios } from './scenarios/overlaps.ts';
+import { rumourScenarios } from './scenarios/rumours.ts';
+import { sizes } from './scenarios/sizes.ts';
+import { metrics, neverChosen } from './statistical-tests.ts';
+import { antiEntropyStorm, oneBusySite } from './storms/anti-entropy.ts';
+import { burstStorms } from './storms/bursts.ts';
+import { certificateStorm, lateStorm, tiedChanges } from './storms/certificates.ts';
+import { interruptedRepairs } from './storms/interrupted-repairs.ts';
+import { lastRumours, lastUpdates } from './storms/last-updates.ts';
+import { mailStorm } from './storms/mail.ts';
+import { backedUpStorms, roundsStorms } from './storms/rumours.ts';
+import { scriptedStorms } from './storms/scripted-sites.ts';
 
 export const hiddenTests: readonly Test[] = [
-  ...mailTests,
-  ...bursts.mail,
+  // A. Direct mail
+  newerTest,
+  oneUpdate,
+  sameInstant,
+  mailStorm,
+  olderMailLast,
+  burstStorms.mail,
   scriptedStorms.mail,
   ...sizes.mail,
-  ...antiEntropyTests,
+  // B. Anti-entropy
+  ...exchangeScenarios,
+  ...crashScenarios,
+  oneBusySite,
+  everyMerge,
+  ...cycleScenarios,
+  neverChosen,
+  antiEntropyStorm,
+  interruptedRepairs,
   equalUpdates.contents,
   ...equalUpdates.pairs,
-  ...bursts.contents,
-  ...lastUpdates.contents,
+  burstStorms.contents,
+  ...overlapScenarios,
+  lastUpdates,
   scriptedStorms.contents,
   ...sizes.contents,
-  ...rumourTests,
+  // C. Rumour mongering
+  ...roundsStorms,
+  ...rumourScenarios,
+  ...backedUpStorms,
   equalUpdates.rumours,
-  ...bursts.rumours,
-  lastUpdates.rumours,
+  burstStorms.rumours,
+  lastRumours,
   scriptedStorms.rumours,
   ...sizes.rumours,
   ...metrics,
-  ...certificateTests,
+  // D. Death certificates
+  ...deletionScenarios,
+  tiedChanges,
+  ...aftermathScenarios,
+  ...lateMessages,
+  lateStorm,
+  ...expiryScenarios,
+  certificateStorm,
   equalUpdates.certificates,
-  ...bursts.certificates,
+  ...deletionsAfterBursts,
+  burstStorms.certificates,
   scriptedStorms.certificates,
   ...sizes.certificates,
 ];

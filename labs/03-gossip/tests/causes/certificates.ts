@@ -1,8 +1,10 @@
 /** Findings about death certificates. They rely on the counts in the status, since no output shows a discard. */
+
 import { firstOf, type NodeId, showName } from '#course';
 import type { Entry, Stamp } from '../../messages.ts';
 import { compare, isSame, type Told } from '../rules/entries.ts';
 import {
+  entriesSentIn,
   type Handler,
   handlersAt,
   has,
@@ -11,9 +13,8 @@ import {
   ownSites,
   type Run,
   receivedIn,
-  sentIn,
   storedIn,
-} from './runs.ts';
+} from './run.ts';
 
 /** In ms. The clocks of part D differ by less than this. */
 const slack = 50;
@@ -35,7 +36,7 @@ interface Due {
 export function shortfallAt(run: Run, node: NodeId, key: string): string | undefined {
   const { tau1 = 0, tau2 = 0, retention = 0 } = optionsOf(run);
   const ids = run.nodes.map((it) => it.node);
-  const sent = run.handlers.flatMap(sentIn).filter((it) => it.key === key && it.value === null);
+  const sent = run.handlers.flatMap(entriesSentIn).filter((it) => it.key === key && it.value === null);
   const lifeOf = ({ stamp }: Due) =>
     retention >= run.nodes.length || sent.some((it) => isSame(it.stamp, stamp) && it.sites?.includes(node))
       ? tau1 + tau2
@@ -123,7 +124,7 @@ export function certificateRestamped(run: Run): string | undefined {
 export function wrongAwakening(run: Run): string | undefined {
   const { second: sends } = run;
   const key = keyOf(run);
-  const activated = sends && sentIn(sends).find((it) => it.key === key)?.activated;
+  const activated = sends && entriesSentIn(sends).find((it) => it.key === key)?.activated;
   if (sends === undefined || key === undefined || activated === undefined) return undefined;
   const distance = (it: Handler) => Math.abs(timeOf(it) - activated);
   const [awakens] = handlersAt(run, sends.node)

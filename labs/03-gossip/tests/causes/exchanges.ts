@@ -1,8 +1,9 @@
 /** Findings about how entries travel by mail and by anti-entropy. */
+
 import { eventOf, firstOf, type NodeId, showName } from '#course';
 import { compare, entriesOf, isSame, named, show, type Told } from '../rules/entries.ts';
 import { shortfallAt } from './certificates.ts';
-import { lostInRestart } from './copies.ts';
+import { lostInRestart } from './database.ts';
 import {
   blamed,
   type Handler,
@@ -16,7 +17,7 @@ import {
   restartSince,
   stalledTimer,
   storedIn,
-} from './runs.ts';
+} from './run.ts';
 
 const sumOf = (status: Handler['after']): string | undefined => (status && 'sum' in status ? status.sum : undefined);
 const isExchange = ({ type }: { readonly type: string }): boolean => type === 'checksum' || type === 'contents';

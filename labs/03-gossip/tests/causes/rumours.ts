@@ -1,7 +1,8 @@
 /** Findings about a rumour that goes cold too soon, or not at all. */
+
 import { showName } from '#course';
 import { isSame, named } from '../rules/entries.ts';
-import { blamed, type Handler, handlersAt, keyOf, optionsOf, type Run, receivedIn, storedIn } from './runs.ts';
+import { blamed, type Handler, handlersAt, keyOf, optionsOf, type Run, receivedIn, storedIn } from './run.ts';
 
 /** The life of the rumour that the violation names, at the site that it blames, from the handler that stored it. */
 function rumourIn(run: Run) {

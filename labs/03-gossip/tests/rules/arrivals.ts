@@ -1,7 +1,7 @@
 /** Mail and rumours may come only once, so a site cannot afford to ignore them. Contents come again. */
 import { type NodeId, type Ref, type Rule, typed, Violation } from '#course';
+import type { GossipTypes } from '../protocol.ts';
 import { entriesOf, named, ruleOf, show, type Told, table } from './entries.ts';
-import type { GossipTypes } from './protocols.ts';
 
 /** How long a site may take to store what has arrived, in µs. */
 const delayMax = 10_000;

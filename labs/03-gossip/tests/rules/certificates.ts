@@ -1,5 +1,4 @@
 /** Part D: how long a death certificate lives. The rules about the deleted items themselves are in `convergence.ts`. */
-
 import {
   entry,
   type Facts,
@@ -16,9 +15,9 @@ import {
 } from '#course';
 import type { CertificateOptions, Entry, Stamp } from '../../messages.ts';
 import { itemBlocked, wrongAwakening } from '../causes/certificates.ts';
-import { finding } from '../causes/runs.ts';
+import { finding } from '../causes/run.ts';
+import { type CertificateTypes, isScripted } from '../protocol.ts';
 import { compare, entriesOf, table } from './entries.ts';
-import { type CertificateTypes, isScripted } from './protocols.ts';
 
 const { property } = typed<CertificateTypes>();
 

@@ -1,5 +1,4 @@
 /** Convergence: whether all copies end up equal. Judged from the answers to the `get`s that end every run. */
-
 import {
   entry,
   type Facts,
@@ -14,9 +13,9 @@ import {
 } from '#course';
 import { certificateNotKeptAnywhere, certificateRestamped } from '../causes/certificates.ts';
 import { entryNotKept, exchangesStop, notExchanged, notMailed, sumsCollide } from '../causes/exchanges.ts';
-import { finding } from '../causes/runs.ts';
+import { finding } from '../causes/run.ts';
+import { type GossipTypes, isScripted } from '../protocol.ts';
 import { type Change, changeOf, compare, isSame, named, show, type Told, table, toldBy } from './entries.ts';
-import { type GossipTypes, isScripted } from './protocols.ts';
 
 const { property } = typed<GossipTypes>();
 

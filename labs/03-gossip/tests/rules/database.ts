@@ -2,19 +2,17 @@
  * Invariants of every site's copy, however entries travel. The safety rules accept any way to order equal times, as
  * long as all sites use the same one.
  */
-
 import { entry, type Facts, type NodeId, type Ref, showName, typed, Violation } from '#course';
-import { olderEntryWins, rolledBackByRestart, stampTooEarly } from '../causes/copies.ts';
-import { finding } from '../causes/runs.ts';
+import { olderEntryWins, rolledBackByRestart, stampTooEarly } from '../causes/database.ts';
+import { finding } from '../causes/run.ts';
+import type { GossipTypes } from '../protocol.ts';
 import {
   type Change,
   changeOf,
-  compare,
   described,
   entriesOf,
   handlers,
   isSame,
-  lastWriterWins,
   named,
   show,
   type Told,
@@ -22,7 +20,6 @@ import {
   toldBy,
 } from './entries.ts';
 import { first, nothingInvented } from './origins.ts';
-import type { GossipTypes } from './protocols.ts';
 
 const { property } = typed<GossipTypes>();
 
@@ -30,9 +27,9 @@ interface Held extends Told {
   readonly ref: Ref;
 }
 
-const heldOf = ({ key, value, stamp }: Told, ref: Ref): Held => ({ key, value, stamp, ref });
+export const heldOf = ({ key, value, stamp }: Told, ref: Ref): Held => ({ key, value, stamp, ref });
 
-interface Copies {
+export interface Copies {
   readonly nodes: readonly NodeId[];
   /** By site and key. */
   readonly held: { [site: NodeId]: { [key: string]: Held } };
@@ -41,7 +38,7 @@ interface Copies {
   replaced: boolean;
 }
 
-const copies = ({ nodes }: { readonly nodes: readonly NodeId[] }): Copies => ({
+export const copies = ({ nodes }: { readonly nodes: readonly NodeId[] }): Copies => ({
   nodes,
   held: Object.fromEntries(nodes.map((node) => [node, table()])),
   owed: table(),
@@ -208,39 +205,3 @@ function usedTwice(
   const because = `The stamp ${show(stamp)} is assigned twice: to ${named(before)} and to ${named({ key, value })}.`;
   return new Violation({ facts: [before.ref, ref] }, because);
 }
-
-interface Order extends Copies {
-  /** By stamp: the update that was reported with it. */
-  readonly given: { [stamp: string]: { readonly id: string; readonly ref: Ref } };
-}
-
-/** What `last-writer-wins` says about a run. */
-export const stampsInOrder = property<Order>({
-  ...lastWriterWins,
-  kind: 'always',
-  goal: 'a site replaces an entry',
-  exercised: ({ replaced }) => replaced,
-  initial: (context) => ({ ...copies(context), given: table() }),
-  on: {
-    output(state, { node, ref, value: output }) {
-      if (output.type === 'value') return state;
-      const { stamp } = output;
-      if (output.type === 'updated') {
-        const other = entry(state.given, show(stamp), { id: output.id, ref });
-        if (other.id === output.id) return state;
-        const updates = `updates ${showName(other.id)} and ${showName(output.id)}`;
-        const because = `The stamp ${show(stamp)} is assigned twice: to ${updates}.`;
-        return new Violation({ facts: [other.ref, ref] }, because);
-      }
-      const site = state.held[node] ?? {};
-      const held = site[output.key];
-      site[output.key] = heldOf(output, ref);
-      state.replaced ||= held !== undefined;
-      if (held?.stamp.time !== stamp.time || compare(stamp, held.stamp, state.nodes) >= 0) return state;
-      const because =
-        `${node} replaces the stamp ${show(held.stamp)} with ${show(stamp)}, but the times are equal, and ` +
-        `${held.stamp.site} comes later in \`nodes\`.`;
-      return new Violation({ facts: [held.ref, ref] }, because);
-    },
-  },
-});

@@ -2,9 +2,10 @@
  * Helpers shared by this lab's rules. The schemas check every message, request and output before a rule sees it, so the
  * casts in the rules are safe.
  */
-import { type Facts, type Json, type Loose, type NodeId, type Ref, type Rule, showName, type Violation } from '#course';
+
+import { type Facts, type Loose, type NodeId, type Ref, type Rule, showName, type Violation } from '#course';
 import type { CertificateRequest, Entry, Stamp } from '../../messages.ts';
-import type { GossipTypes } from './protocols.ts';
+import type { GossipTypes } from '../protocol.ts';
 
 /** What a site reports about a key. A null `value` is a death certificate. */
 export type Told = Pick<Entry, 'key' | 'value' | 'stamp'>;
@@ -32,28 +33,6 @@ export const isSame = (a: Stamp, b: Stamp): boolean => a.time === b.time && a.si
 export const compare = (a: Stamp, b: Stamp, nodes: readonly NodeId[]): number =>
   a.time - b.time || nodes.indexOf(a.site) - nodes.indexOf(b.site);
 
-export const lastWriterWins: Rule = {
-  id: 'last-writer-wins',
-  class: 'convention',
-  rule:
-    'Stamps are ordered by time, with ties broken by the order of `nodes`, both in `newer` and when a site replaces ' +
-    'an entry. No two updates have the same stamp, even if their keys differ.',
-  source: 'Demers et al. 1987, §1.1: timestamps are totally ordered',
-  cause: [
-    {
-      saying: ['is assigned twice'],
-      text: 'A site’s times must keep rising across all keys, for as long as it has its storage.',
-    },
-    { saying: ['not newer than itself'], text: 'Check whether a comparison uses ≥ where it needs >.' },
-    { saying: ['the times differ'], text: 'The times come first: a is newer if its time is the greater number.' },
-    {
-      saying: ['the times are equal'],
-      text: 'In a tie, the site that comes later in `nodes` wins. If you compare ids as strings, the order may differ.',
-    },
-  ],
-  lecture: 'the-database-and-its-stamps',
-};
-
 /** The rule without its fold, for another property that checks a part of it. */
 export const ruleOf = ({ id, class: kind = 'convention', rule, source, cause, lecture }: Rule): Rule => ({
   id,
@@ -63,20 +42,6 @@ export const ruleOf = ({ id, class: kind = 'convention', rule, source, cause, le
   lecture,
   class: kind,
 });
-
-/** What is wrong with the answer of newer(a, b, nodes). */
-export function checkNewer(args: readonly Json[], answer: Json): string | undefined {
-  // The property test generates its cases in this shape.
-  const [a, b, nodes] = args as unknown as [Stamp, Stamp, NodeId[]];
-  const expected = compare(a, b, nodes) > 0;
-  if (answer === expected) return undefined;
-  if (a.time !== b.time) return `the times differ, so they determine the result: ${expected}.`;
-  if (a.site === b.site) return `${show(a)} is not newer than itself: false.`;
-  return (
-    `the times are equal, so the order of nodes breaks the tie, and ${expected ? a.site : b.site} comes last: ` +
-    `${expected}.`
-  );
-}
 
 /**
  * An empty record for a rule's state. Sites, keys and ids can be any string, and `{}` already has `constructor` and

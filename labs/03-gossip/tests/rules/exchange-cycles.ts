@@ -1,5 +1,4 @@
 /** How often sites start an exchange, and with whom: in part B, and behind the rumours of part C. */
-
 import {
   eventOf,
   type Micros,
@@ -13,9 +12,9 @@ import {
   Violation,
 } from '#course';
 import { cyclesTooShort, exchangesStop } from '../causes/exchanges.ts';
-import { finding } from '../causes/runs.ts';
+import { finding } from '../causes/run.ts';
+import type { CycleTypes } from '../protocol.ts';
 import { ruleOf, table } from './entries.ts';
-import type { CycleTypes } from './protocols.ts';
 
 interface Beginnings {
   /** The number of cycles from one exchange to the next. */

@@ -1,11 +1,10 @@
 /** What sites may send: mail (part A), exchanges (part B), and the exchanges that back up rumours (part C). */
-
 import { type NodeId, type Ref, type Rule, typed, Violation } from '#course';
 import { entryNotKept, needlessContents, notExchanged, sumsCollide, wrongDirection } from '../causes/exchanges.ts';
-import { finding } from '../causes/runs.ts';
+import { finding } from '../causes/run.ts';
+import { type ExchangeTypes, type GossipTypes, isScripted, type MailTypes } from '../protocol.ts';
 import { converges } from './convergence.ts';
 import { handlers, named, ruleOf, show, table, toldBy } from './entries.ts';
-import { type ExchangeTypes, type GossipTypes, isScripted, type MailTypes } from './protocols.ts';
 
 const { cause, property } = typed<GossipTypes>();
 
@@ -63,13 +62,13 @@ export const mailToAll = typed<MailTypes>().property<Mailings>({
     send(state, { node, to, message, ref }) {
       const mailing = state.owed[node];
       const { entry } = message;
-      const place = mailing?.left.indexOf(to) ?? -1;
+      const index = mailing?.left.indexOf(to) ?? -1;
       const violation = (because: string) =>
         new Violation({ facts: [mailing?.ref ?? ref, ref] }, `${node} mails ${named(entry)} to ${to}${because}.`);
       if (mailing === undefined || entry.key !== mailing.key || entry.value !== mailing.value)
         return violation(', but was not asked to make that update');
-      if (place < 0) return violation(' again, or to itself');
-      mailing.left.splice(place, 1);
+      if (index < 0) return violation(' again, or to itself');
+      mailing.left.splice(index, 1);
       state.complete ||= mailing.left.length === 0;
       return state;
     },

@@ -1,10 +1,9 @@
 /** Every entry that a site stores or sends comes from a real update. */
-
 import { entry, type Facts, type NodeId, type Ref, showName, typed, Violation } from '#course';
-import { entryAltered } from '../causes/copies.ts';
-import { finding } from '../causes/runs.ts';
+import { entryAltered } from '../causes/database.ts';
+import { finding } from '../causes/run.ts';
+import { type GossipTypes, isScripted } from '../protocol.ts';
 import { type Change, changeOf, entriesOf, named, show, type Told, table, toldBy } from './entries.ts';
-import { type GossipTypes, isScripted } from './protocols.ts';
 
 const { property } = typed<GossipTypes>();
 

@@ -1,9 +1,9 @@
 /** What a site says about itself: its outputs and its status. A mistake here does no harm to the database. */
 import { type Facts, type NodeId, type Ref, showName, typed, Violation } from '#course';
 import type { CertificateStatus } from '../../messages.ts';
+import { type GossipTypes, isScripted } from '../protocol.ts';
 import { entriesOf, handlers, named, ruleOf, show, table } from './entries.ts';
 import { checksumFirst } from './exchanges.ts';
-import { type GossipTypes, isScripted } from './protocols.ts';
 
 const { property } = typed<GossipTypes>();
 

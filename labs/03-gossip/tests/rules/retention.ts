@@ -2,7 +2,6 @@
  * Part D: a site keeps a certificate for its full lifetime. Discarding one too early rarely brings its item back in the
  * same run, so this rule tracks the certificate itself. Only for worlds whose clocks all show the true time.
  */
-
 import {
   entry,
   type Facts,
@@ -18,10 +17,10 @@ import {
 } from '#course';
 import type { Entry, Stamp } from '../../messages.ts';
 import { certificateNotKept } from '../causes/certificates.ts';
-import { finding } from '../causes/runs.ts';
+import { finding } from '../causes/run.ts';
+import type { CertificateTypes } from '../protocol.ts';
 import { grace, type Lifetimes } from './certificates.ts';
 import { changeOf, compare, described, entriesOf, ruleOf, table } from './entries.ts';
-import type { CertificateTypes } from './protocols.ts';
 import { accurateReports } from './reports.ts';
 
 const { property } = typed<CertificateTypes>();

@@ -1,8 +1,8 @@
 /** Part C: the feedback that a site gives. */
 import { type Facts, Overdue, showName, typed, Violation } from '#course';
 import type { Entry } from '../../messages.ts';
+import type { RumourTypes } from '../protocol.ts';
 import { entriesOf, isSame } from './entries.ts';
-import type { RumourTypes } from './protocols.ts';
 import {
   isCycle,
   isRecent,
@@ -69,9 +69,9 @@ export const neededBeforeTheCycle = property<Rounds>({
         const what = `${fact.from} ${nameOf(entry)}`;
         // In push-pull two sites may choose each other. The rumour then arrives with both contacts, and one answer is
         // enough.
-        const { times = 0, given = 0, needed: before } = arrived[what] ?? {};
-        const needed = given < times && before !== answer ? null : answer;
-        arrived[what] = { from: fact.from, key: entry.key, ref: fact.ref, needed, times: times + 1, given };
+        const { times = 0, answers = 0, needed: before } = arrived[what] ?? {};
+        const needed = answers < times && before !== answer ? null : answer;
+        arrived[what] = { from: fact.from, key: entry.key, ref: fact.ref, needed, times: times + 1, answers };
       }
       return state;
     },
@@ -83,12 +83,12 @@ export const neededBeforeTheCycle = property<Rounds>({
       for (const answer of message.entries) {
         const rumour = siteOf(state, fact).arrived[`${to} ${nameOf(answer)}`];
         const said = `${node} tells ${to} that ${showName(answer.key)} was ${answer.needed ? 'needed' : 'not needed'}`;
-        if (rumour === undefined || rumour.given === rumour.times)
+        if (rumour === undefined || rumour.answers === rumour.times)
           return new Violation({ facts: [ref] }, `${said}, but it had no such rumour from ${to} to answer.`);
         const had = rumour.needed ? 'did not have it' : 'had it';
         if (rumour.needed === !answer.needed)
           return new Violation({ facts: [rumour.ref, ref] }, `${said}, but it ${had} when this cycle started.`);
-        rumour.given++;
+        rumour.answers++;
       }
       return state;
     },
@@ -96,7 +96,8 @@ export const neededBeforeTheCycle = property<Rounds>({
       const site = siteOf(state, fact);
       site.handling = fact.request.type === 'update' ? [fact.request.key] : [];
       if (!isCycle(fact)) return state;
-      const unanswered = state.options.lose.feedback && Object.values(site.arrived).find(({ given }) => given === 0);
+      const unanswered =
+        state.options.lose.feedback && Object.values(site.arrived).find(({ answers }) => answers === 0);
       if (unanswered) {
         const { from, key, ref } = unanswered;
         const because = `${fact.node} never told ${from} whether ${showName(key)} was needed.`;

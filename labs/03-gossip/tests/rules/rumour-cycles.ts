@@ -1,10 +1,9 @@
 /** Part C: what a site tells in each cycle, and when exactly it loses interest. Judges only worlds of rounds. */
-
 import { type NodeId, showName, typed, Violation } from '#course';
 import type { RumourOptions } from '../../messages.ts';
 import { goesCold, staysHot } from '../causes/rumours.ts';
-import { finding } from '../causes/runs.ts';
-import type { RumourTypes } from './protocols.ts';
+import { finding } from '../causes/run.ts';
+import type { RumourTypes } from '../protocol.ts';
 import {
   answered,
   isCycle,

@@ -2,7 +2,6 @@
  * Part C: a rumour starts to spread, and it stops. These rules leave a site plenty of time, because `rumour-cycles`
  * judges the exact cycle. They count periods of time, so they also hold for sites with their own timers.
  */
-
 import {
   entry,
   type Facts,
@@ -19,9 +18,9 @@ import {
 import type { RumourOptions } from '../../messages.ts';
 import { entryNotKept } from '../causes/exchanges.ts';
 import { goesCold, staysHot } from '../causes/rumours.ts';
-import { finding } from '../causes/runs.ts';
+import { finding } from '../causes/run.ts';
+import type { RumourTypes } from '../protocol.ts';
 import { table } from './entries.ts';
-import type { RumourTypes } from './protocols.ts';
 import { isCycle, limits, nameOf, rumoursOf } from './rumour-rounds.ts';
 
 const { property } = typed<RumourTypes>();

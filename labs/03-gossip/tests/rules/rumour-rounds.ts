@@ -1,8 +1,9 @@
 /** Part C: the state that the per-cycle rules track for each site, each rumour that it knows, and the current cycle. */
+
 import { type Facts, type NodeId, type PropertyContext, type Ref, sharedOptions } from '#course';
 import type { Entry, RumourMessage, RumourOptions, Stamp } from '../../messages.ts';
+import type { RumourTypes } from '../protocol.ts';
 import { isSame, table } from './entries.ts';
-import type { RumourTypes } from './protocols.ts';
 
 /** When something happened at a site: in which of its cycles, and at what time in µs. */
 export interface Moment {
@@ -52,7 +53,7 @@ export interface SiteState {
   /** The keys that its status lists as hot, or null before its first status. */
   hot: readonly string[] | null;
   readonly known: { [key: string]: Known };
-  /** Rumours that arrived in this cycle, by sender and name; `given`: how many answers. */
+  /** Rumours that arrived in this cycle, by sender and name. */
   arrived: { [what: string]: Arrived };
 }
 
@@ -62,8 +63,9 @@ interface Arrived {
   readonly ref: Ref;
   /** null: either answer is acceptable. */
   readonly needed: boolean | null;
+  /** How often it has arrived, and been answered. */
   readonly times: number;
-  given: number;
+  answers: number;
 }
 
 export interface Rounds {

@@ -1,8 +1,8 @@
 /** What the handout promises about this lab's worlds. Its table is generated from this, and storms draw from it. */
 import { type Features, type FirstRequests, typed, type WorldPlan } from '#course';
 import type { CertificateRequest, Entry } from '../../messages.ts';
+import type { GossipTypes } from '../protocol.ts';
 import { entriesOf } from '../rules/entries.ts';
-import type { GossipTypes } from '../rules/protocols.ts';
 import type { ScriptedRequest } from '../scripted.ts';
 
 const { domain } = typed<GossipTypes>();

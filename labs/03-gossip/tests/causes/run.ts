@@ -1,0 +1,74 @@
+/** What the likely causes of all parts ask about a run. */
+import { type FailingRun, firstOf, type NodeId, type RanHandler, showName, typed } from '#course';
+import type { Entry } from '../../messages.ts';
+import { type GossipTypes, isScripted } from '../protocol.ts';
+import { entriesOf, isSame, keyIn, type Told } from '../rules/entries.ts';
+
+export type Run = FailingRun<GossipTypes>;
+export type Handler = RanHandler<GossipTypes>;
+
+/** A cause that reports the first of these findings. */
+export const finding = (...finders: readonly ((run: Run) => string | undefined)[]) =>
+  typed<GossipTypes>().cause({ text: (run) => firstOf(finders, (find) => find(run)) });
+
+export const handlersAt = ({ handlers }: Run, site: NodeId): Handler[] => handlers.filter(({ node }) => node === site);
+export const ownSites = ({ nodes }: Run): NodeId[] => nodes.map(({ node }) => node).filter((it) => !isScripted(it));
+export const optionsOf = ({ nodes }: Run): GossipTypes['options'] => nodes[0]?.options ?? {};
+
+/** The site that the violation is about. */
+export const blamed = ({ wait, second }: Run): NodeId | undefined => wait?.nodes[0] ?? second?.node;
+
+export const storedIn = ({ outputs }: Handler): Told[] => outputs.filter((it) => it.type === 'stored');
+export const receivedIn = ({ message }: Handler): readonly Entry[] => (message ? entriesOf(message) : []);
+export const entriesSentIn = ({ sends }: Handler): Entry[] => sends.flatMap(({ message }) => entriesOf(message));
+
+export const has = (entries: readonly Told[], { key, stamp }: Told): boolean =>
+  entries.some((it) => it.key === key && isSame(it.stamp, stamp));
+
+/** The key that the violation names. */
+export function keyOf({ because, handlers }: Run): string | undefined {
+  const keys = handlers.flatMap((it) => [
+    ...(it.request && 'key' in it.request ? [it.request.key] : []),
+    ...receivedIn(it).map(({ key }) => key),
+  ]);
+  return keyIn(because, new Set(keys));
+}
+
+/** The number of the event in which the site starts the boot of this handler. */
+export const bootOf = (run: Run, { node, boot }: Handler): number | undefined =>
+  handlersAt(run, node).find((it) => it.boot === boot)?.n;
+
+/** The restart before `later`, unless the site has output or sent the entry since, and so has not lost it there. */
+export function restartSince(
+  run: Run,
+  earlier: Handler,
+  later: Handler,
+  isIt: (entry: Told) => boolean,
+): number | undefined {
+  if (earlier.boot === later.boot) return undefined;
+  const since = handlersAt(run, later.node).filter(({ n, boot }) => boot === later.boot && n < later.n);
+  return since.some((it) => [...storedIn(it), ...entriesSentIn(it)].some(isIt)) ? undefined : bootOf(run, later);
+}
+
+/** Why a site that needs a timer for its cycles has none that fires in time. */
+export function stalledTimer(run: Run, node: NodeId): string | undefined {
+  const { cycles, period = 0, antiEntropy } = optionsOf(run);
+  const all = handlersAt(run, node);
+  const handlers = all.filter(({ boot }) => boot === all.at(-1)?.boot);
+  const last = handlers.findLast(({ timer }) => timer !== undefined) ?? handlers[0];
+  const isUp = run.nodes.some((it) => it.node === node && it.isUp);
+  if (cycles !== 'timer' || last === undefined || !isUp) return undefined;
+  const since = handlers.filter(({ n }) => n >= last.n);
+  const [timer, ...again] = since.flatMap((it) => it.timersSet.map((set) => ({ ...set, n: it.n })));
+  if (run.wait?.timers.every((it) => it.node !== node))
+    return timer === undefined ? `${node} sets no timer from #${last.n} on, so its cycles stop.` : undefined;
+  // If a site has several timers, we cannot tell which one starts its cycles.
+  const names = new Set(handlers.flatMap((it) => it.timersSet).map(({ name }) => name));
+  if (timer === undefined || names.size > 1) return undefined;
+  const subject = `The timer ${showName(timer.name)}, which ${node} sets in #${timer.n},`;
+  if (timer.ms > 2 * period * (antiEntropy ?? 1))
+    return `${subject} runs for ${timer.ms} ms, but \`period\` is ${period}.`;
+  const reset = again.find(({ n }) => n > timer.n);
+  const isOverdue = (run.events.at(-1)?.at ?? 0) - last.event.at > 1500 * timer.ms;
+  return reset && isOverdue ? `${subject} is set again in #${reset.n} before it fires, which postpones it.` : undefined;
+}
