@@ -1,6 +1,6 @@
 /** How `lockstep cluster` runs this lab as real processes. */
 import { allow, type Deployment, numbered } from '#course';
-import { protocol } from './rules/protocol.ts';
+import { protocol } from './protocol.ts';
 import { promises } from './worlds/domain.ts';
 
 export const deployments: Deployment[] = [

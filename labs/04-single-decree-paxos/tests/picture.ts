@@ -9,7 +9,7 @@ import {
   type PictureRow,
 } from '#course';
 import type { AcceptorStatus, LearnerStatus, Proposal, ProposerStatus } from '../messages.ts';
-import { acceptedIn, isAcceptor, isLearner, majorityOf, type PaxosTypes } from './rules/protocol.ts';
+import { acceptedIn, isAcceptor, isLearner, majorityOf, type PaxosTypes } from './protocol.ts';
 
 type Agent = NodeView<PaxosTypes>;
 

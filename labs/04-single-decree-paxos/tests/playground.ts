@@ -1,6 +1,8 @@
 /** What `lockstep play 04` offers. */
+
 import {
   type Challenge,
+  filters,
   type Json,
   type NodeId,
   type Playground,
@@ -21,7 +23,7 @@ const allRules = [...acceptorRules, ...proposerRules, paxos.learnedWasChosen, pa
 const network = { delay: [0.7 * DELTA, DELTA] } as const;
 
 /** `delays`: when, in Δ. */
-const ask = (delays: number, node: NodeId, request: Json) => ({ at: delays * DELTA, node, request });
+const requestAt = (delays: number, node: NodeId, request: Json) => ({ at: delays * DELTA, node, request });
 const button = (label: string, node: NodeId, request: Json) => ({ label, nodes: [node], request: () => request });
 const toA1 = (message: PaxosMessage) => paxos.send('a1', message);
 
@@ -38,10 +40,10 @@ const worlds: PlaygroundWorld[] = [
       nodes: agents({ scripted: 2, acceptors: 1, learners: 1, alsoScripted: 'learners' }),
       network,
       requests: [
-        ask(0.2, 's1', toA1(prepare(1))),
-        ask(1.5, 's2', toA1(prepare(2))),
-        ask(3, 's1', toA1(accept(1, 'x'))),
-        ask(5, 's2', toA1(accept(2, 'y'))),
+        requestAt(0.2, 's1', toA1(prepare(1))),
+        requestAt(1.5, 's2', toA1(prepare(2))),
+        requestAt(3, 's1', toA1(accept(1, 'x'))),
+        requestAt(5, 's2', toA1(accept(2, 'y'))),
       ],
     },
     layout: { rows: [['s1', 's2'], ['a1'], ['l1']] },
@@ -62,7 +64,7 @@ const worlds: PlaygroundWorld[] = [
     plan: {
       nodes: agents({ proposers: 2 }),
       network,
-      requests: [ask(0.2, 'p1', propose('x')), ask(6, 'p2', propose('y'))],
+      requests: [requestAt(0.2, 'p1', propose('x')), requestAt(6, 'p2', propose('y'))],
     },
     buttons: proposeButtons,
     msPerSecond: DELTA,
@@ -75,8 +77,8 @@ const worlds: PlaygroundWorld[] = [
     properties: allRules,
     plan: {
       nodes: agents({ proposers: 2, learners: 2 }),
-      network: { ...network, filters: [{ type: 'accepted', to: 'l2', then: { kind: 'drop' } }] },
-      requests: [ask(0.2, 'p1', propose('x'))],
+      network: { ...network, filters: [filters.drop({ type: 'accepted', to: 'l2' })] },
+      requests: [requestAt(0.2, 'p1', propose('x'))],
     },
     buttons: proposeButtons,
     msPerSecond: DELTA,
@@ -91,7 +93,7 @@ const worlds: PlaygroundWorld[] = [
       nodes: agents({ proposers: 2, learners: 1 }),
       network: paxos.slowAccepts(DELTA, 0.37, 0.4),
       // p2's prepares overtake p1's accepts.
-      requests: [ask(0.1, 'p1', propose('x')), ask(1.2, 'p2', propose('y'))],
+      requests: [requestAt(0.1, 'p1', propose('x')), requestAt(1.2, 'p2', propose('y'))],
     },
     buttons: proposeButtons,
     msPerSecond: DELTA / 2,
@@ -102,7 +104,7 @@ const worlds: PlaygroundWorld[] = [
     parts: 'D',
     protocol,
     properties: allRules,
-    plan: { nodes: agents({ proposers: 2, learners: 1 }), network, requests: [ask(0.2, 'p1', lead)] },
+    plan: { nodes: agents({ proposers: 2, learners: 1 }), network, requests: [requestAt(0.2, 'p1', lead)] },
     buttons: [...proposeButtons, { label: 'lead', nodes: ['p1', 'p2'], request: () => lead }],
     msPerSecond: DELTA,
   },
@@ -164,7 +166,7 @@ const withBareMajorities = agents({ proposers: 2 }).map((agent) => {
 const rivals = {
   protocol,
   network: 'set',
-  requests: [ask(0, 'p1', propose('x')), ask(0, 'p2', propose('y'))],
+  requests: [requestAt(0, 'p1', propose('x')), requestAt(0, 'p2', propose('y'))],
 } as const;
 
 const challenges: Challenge[] = [

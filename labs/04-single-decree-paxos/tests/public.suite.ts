@@ -3,17 +3,28 @@
  * rules are in `rules/`. `npx lockstep grade 04` also runs hidden tests, which check the same rules with more
  * schedules.
  */
+
 import { script, type Test, unscored } from '#course';
 import * as paxos from './index.ts';
 
-const { accepted, DELTA, eventually, learns, persuades, says } = paxos;
-const { ask, expect, never } = script;
-
-/** Says yes, whatever the number. */
-export const agreement = (message: paxos.Asking, reported: paxos.Proposal | null): paxos.PaxosMessage =>
-  message.type === 'prepare'
-    ? { type: 'promise', n: message.n, accepted: reported }
-    : accepted(message.n, message.value);
+const {
+  accept,
+  accepted,
+  agreement,
+  calm,
+  DELTA,
+  eventually,
+  expectAcceptance,
+  expectPromise,
+  learns,
+  persuades,
+  prepare,
+  propose,
+  reaction,
+  says,
+  withReplies,
+} = paxos;
+const { ask, crash, expect, heal, hold, never, restart, sends, wait } = script;
 
 export const publicTests: readonly Test[] = [
   // ── A. Acceptor ───────────────────────────────────────────────────────────────────────────────────────────────────
@@ -24,12 +35,12 @@ export const publicTests: readonly Test[] = [
     title: 'one acceptor is asked for promises and acceptances, in order and out of order',
     properties: [paxos.promiseKept, paxos.acceptanceReported],
     ownRule: paxos.acceptorAnswers,
-    world: paxos.calm({ acceptors: 1, scripted: 1, learners: 2, alsoScripted: 'learners' }, 50),
+    world: calm({ acceptors: 1, scripted: 1, learners: 2, alsoScripted: 'learners' }, 50),
     script: [
-      ...paxos.expectPromise('s1', 5),
-      says('s1', 'a1', paxos.accept(3, 'x')),
-      ...paxos.expectAcceptance('s1', 5, 'y', ['l1', 'l2', 's1']),
-      ...paxos.expectPromise('s1', 8),
+      expectPromise('s1', 5),
+      says('s1', 'a1', accept(3, 'x')),
+      expectAcceptance('s1', 5, 'y', ['l1', 'l2', 's1']),
+      expectPromise('s1', 8),
     ],
   }),
 
@@ -39,14 +50,14 @@ export const publicTests: readonly Test[] = [
     title: 'three acceptors; one scripted proposer overtakes another, and two acceptors crash',
     properties: [paxos.oneValueChosen],
     ownRule: paxos.acceptorAnswers,
-    world: paxos.calm({ scripted: 2 }, 100),
+    world: calm({ scripted: 2 }, 100),
     script: [
-      ...['a1', 'a2'].flatMap((acceptor) => paxos.expectPromise('s1', 1, acceptor)),
-      ...['a2', 'a3'].flatMap((acceptor) => paxos.expectPromise('s2', 2, acceptor)),
-      ...['a2', 'a3'].flatMap((acceptor) => paxos.expectAcceptance('s2', 2, 'y', ['s2'], acceptor)),
-      ...['a2', 'a3'].flatMap((acceptor) => [script.crash(acceptor), script.wait(DELTA), script.restart(acceptor)]),
-      ...['a1', 'a2', 'a3'].map((acceptor) => says('s1', acceptor, paxos.accept(1, 'x'))),
-      script.wait(paxos.reaction),
+      ['a1', 'a2'].map((acceptor) => expectPromise('s1', 1, acceptor)),
+      ['a2', 'a3'].map((acceptor) => expectPromise('s2', 2, acceptor)),
+      ['a2', 'a3'].map((acceptor) => expectAcceptance('s2', 2, 'y', ['s2'], acceptor)),
+      ['a2', 'a3'].map((acceptor) => [crash(acceptor), wait(DELTA), restart(acceptor)]),
+      ['a1', 'a2', 'a3'].map((acceptor) => says('s1', acceptor, accept(1, 'x'))),
+      wait(reaction),
     ],
   }),
 
@@ -56,20 +67,20 @@ export const publicTests: readonly Test[] = [
     title: 'an acceptor misses a prepare and receives its accept; then older messages arrive',
     properties: [paxos.promiseKept, paxos.acceptanceReported].map(unscored),
     ownRule: paxos.acceptorAnswers,
-    world: paxos.calm({ scripted: 2 }, 100),
+    world: calm({ scripted: 2 }, 100),
     script: [
-      ...['a1', 'a2', 'a3'].flatMap((acceptor) => paxos.expectPromise('s1', 1, acceptor)),
-      ...['a2', 'a3'].flatMap((acceptor) => paxos.expectPromise('s2', 4, acceptor)),
-      says('s2', 'a1', paxos.accept(4, 'y')),
-      script.wait(paxos.reaction),
-      says('s1', 'a1', paxos.accept(1, 'x')),
-      script.wait(paxos.reaction),
-      ...paxos.expectPromise('s1', 5),
-      says('s1', 'a1', paxos.prepare(5)),
-      says('s1', 'a1', paxos.accept(1, 'x')),
-      says('s2', 'a1', paxos.prepare(4)),
-      says('s2', 'a1', paxos.accept(4, 'y')),
-      script.wait(paxos.reaction),
+      ['a1', 'a2', 'a3'].map((acceptor) => expectPromise('s1', 1, acceptor)),
+      ['a2', 'a3'].map((acceptor) => expectPromise('s2', 4, acceptor)),
+      says('s2', 'a1', accept(4, 'y')),
+      wait(reaction),
+      says('s1', 'a1', accept(1, 'x')),
+      wait(reaction),
+      expectPromise('s1', 5),
+      says('s1', 'a1', prepare(5)),
+      says('s1', 'a1', accept(1, 'x')),
+      says('s2', 'a1', prepare(4)),
+      says('s2', 'a1', accept(4, 'y')),
+      wait(reaction),
     ],
   }),
 
@@ -80,9 +91,9 @@ export const publicTests: readonly Test[] = [
     title: 'one proposer, and scripted acceptors that agree to everything',
     properties: [paxos.onlyProposed],
     ownRule: paxos.chosenInTheEnd,
-    world: paxos.withReplies({ proposers: 1 }, 500, (_, message) => agreement(message, null)),
+    world: withReplies({ proposers: 1 }, 500, (_, message) => agreement(message, null)),
     script: [
-      ask('p1', paxos.propose('x')),
+      ask('p1', propose('x')),
       expect(persuades('p1', 'x'), eventually, 'p1 was asked to propose x, but no acceptor ever accepted it.'),
     ],
   }),
@@ -96,15 +107,15 @@ export const publicTests: readonly Test[] = [
     title: 'scripted acceptors refuse low numbers, and then report two earlier proposals',
     properties: [paxos.onlyProposed, paxos.p2c],
     ownRule: paxos.chosenInTheEnd,
-    world: paxos.withReplies({ proposers: 1, scripted: 1 }, 500, (acceptor, message) => {
+    world: withReplies({ proposers: 1, scripted: 1 }, 500, (acceptor, message) => {
       if (acceptor === 'a3') return undefined;
       if (message.n <= 7) return { type: 'refused', n: message.n, promised: 7 };
       return agreement(message, acceptor === 'a1' ? { n: 3, value: 'x' } : { n: 5, value: 'y' });
     }),
     script: [
-      ask('p1', paxos.propose('z')),
+      ask('p1', propose('z')),
       expect(
-        script.sends(paxos.anyAcceptor(), 'p1', { type: 'accepted' }),
+        sends(paxos.anyAcceptor(), 'p1', { type: 'accepted' }),
         eventually,
         'a1 and a2 refuse every number up to 7 and agree to any higher one, but p1 never got a proposal accepted.',
       ),
@@ -116,15 +127,14 @@ export const publicTests: readonly Test[] = [
     title: 'two acceptors promise, but the accepts are lost; then the third takes the place of one of them',
     properties: [unscored(paxos.onlyProposed)],
     ownRule: paxos.chosenInTheEnd,
-    world: paxos.withReplies({ proposers: 1 }, 500, (_, message) => agreement(message, null)),
+    world: withReplies({ proposers: 1 }, 500, (_, message) => agreement(message, null)),
     script: [
-      script.hold({ to: 'a3' }),
-      script.hold({ type: 'accept' }),
-      ask('p1', paxos.propose('x')),
-      script.wait(40 * DELTA),
-      script.crash('a1'),
-      script.discard({}),
-      script.releaseAll,
+      hold({ to: 'a3' }),
+      hold({ type: 'accept' }),
+      ask('p1', propose('x')),
+      wait(40 * DELTA),
+      crash('a1'),
+      heal(),
       expect(persuades('p1', 'x'), eventually, 'a2 and a3 agree to everything, but p1 never got x accepted.'),
     ],
   }),
@@ -137,7 +147,7 @@ export const publicTests: readonly Test[] = [
     title: 'a learner hears from one acceptor after another',
     properties: [paxos.learnedWasChosen],
     ownRule: paxos.learnedInTheEnd,
-    world: paxos.calm({ scripted: 1, learners: 1, alsoScripted: 'acceptors' }, 50),
+    world: calm({ scripted: 1, learners: 1, alsoScripted: 'acceptors' }, 50),
     script: [
       says('a1', 'l1', accepted(4, 'x')),
       says('a1', 'l1', accepted(4, 'x')),
@@ -151,7 +161,7 @@ export const publicTests: readonly Test[] = [
       says('a3', 'l1', accepted(7, 'x')),
       expect(
         learns('l1', 'x'),
-        paxos.reaction,
+        reaction,
         'a2 and a3 have accepted proposal 7 (x) and told l1, but it did not learn x.',
       ),
     ],
@@ -164,14 +174,14 @@ export const publicTests: readonly Test[] = [
     title: 'a proposer is told to lead, scripted acceptors agree to everything, and the value arrives later',
     properties: [paxos.staysReady],
     ownRule: paxos.stableProposer,
-    world: paxos.withReplies({ proposers: 1 }, 50, (_, message) => agreement(message, null)),
+    world: withReplies({ proposers: 1 }, 50, (_, message) => agreement(message, null)),
     script: [
       ask('p1', paxos.lead),
       expect(paxos.prepares('p1'), 4 * DELTA, 'p1 was told to lead, but sent no prepare.'),
-      script.wait(2 * DELTA),
-      ask('p1', paxos.propose('x')),
+      wait(2 * DELTA),
+      ask('p1', propose('x')),
       expect(
-        script.sends('p1', paxos.anyAcceptor(), { type: 'accept', value: 'x' }),
+        sends('p1', paxos.anyAcceptor(), { type: 'accept', value: 'x' }),
         DELTA / 2,
         'p1 was told to lead, and every prepare is answered with a promise within Δ. When p1 was asked to propose x, ' +
           `${paxos.deltas(2)} after its first prepare, it did not send an accept for x at once.`,
@@ -184,13 +194,13 @@ export const publicTests: readonly Test[] = [
     title: 'a proposer is told to lead, two of three acceptors agree to everything, and the value arrives later',
     properties: [],
     ownRule: paxos.stableProposer,
-    world: paxos.withReplies({ proposers: 1 }, 500, (acceptor, message) =>
+    world: withReplies({ proposers: 1 }, 500, (acceptor, message) =>
       acceptor === 'a3' ? undefined : agreement(message, null),
     ),
     script: [
       ask('p1', paxos.lead),
-      script.wait(6 * DELTA),
-      ask('p1', paxos.propose('x')),
+      wait(6 * DELTA),
+      ask('p1', propose('x')),
       expect(persuades('p1', 'x'), eventually, 'a1 and a2 agree to everything, but p1 never got x accepted.'),
     ],
   }),

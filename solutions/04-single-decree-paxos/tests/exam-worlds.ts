@@ -1,4 +1,5 @@
 /** The worlds of lab 04's exam. Students get this code, minified, so no id or string may give away an answer. */
+
 import { type ChallengeWorld, type NodeId, timersUpTo, typed } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 

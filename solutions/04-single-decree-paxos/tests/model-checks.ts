@@ -1,4 +1,5 @@
 /** Lab 04, every schedule of a small world. A message may arrive any number of times, in any order, or never. */
+
 import { entry, type Json, type ModelCheck, type NodeId, type Test, typed } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 
@@ -17,10 +18,10 @@ interface Used {
 const isOut = ({ sent }: Used, n: number): boolean => Object.keys(sent).some((key) => key.startsWith(`accept ${n} `));
 
 /**
- * Prunes a path when a proposer uses more numbers than `most` allows. Also prunes after steps that add many states but
+ * Prunes a path when a proposer uses more numbers than `most` allows. Also prunes after events that add many states but
  * rarely expose mistakes: an acceptor refuses, or promises a number that it has already accepted; a proposer resends a
  * message with its last number, hears of an acceptance (unless the test is about those), or receives a surplus promise.
- * The step itself is still checked, and the storms cover what follows.
+ * The event itself is still checked, and the storms cover what follows.
  */
 const atMostNumbers = (
   most: { readonly [proposer: NodeId]: number },
@@ -67,12 +68,12 @@ const atMostNumbers = (
   }),
 ];
 
-const ask = (node: NodeId, request: Json, at = 0) => ({ at, node, request });
+const requestTo = (node: NodeId, request: Json, at = 0) => ({ at, node, request });
 
 const twoProposers = {
   nodes: agents({ proposers: 2 }),
   network: 'set',
-  requests: [ask('p1', propose('x')), ask('p2', propose('y'))],
+  requests: [requestTo('p1', propose('x')), requestTo('p2', propose('y'))],
   bounds: { states: 4_000_000 },
 } as const;
 
@@ -83,11 +84,11 @@ export const modelChecks: readonly Test[] = [
     nodes: agents({ acceptors: 1, scripted: 2, learners: 1, alsoScripted: 'learners' }),
     network: 'set',
     requests: [
-      ask('s1', send('a1', prepare(1))),
-      ask('s1', send('a1', accept(1, 'x'))),
-      ask('s1', send('a1', prepare(3))),
-      ask('s2', send('a1', prepare(2))),
-      ask('s2', send('a1', accept(2, 'y'))),
+      requestTo('s1', send('a1', prepare(1))),
+      requestTo('s1', send('a1', accept(1, 'x'))),
+      requestTo('s1', send('a1', prepare(3))),
+      requestTo('s2', send('a1', prepare(2))),
+      requestTo('s2', send('a1', accept(2, 'y'))),
     ],
     crashes: { most: 2, nodes: ['a1'] },
     properties: [paxos.promiseKept, paxos.acceptanceReported, paxos.survivesCrashes],
@@ -110,7 +111,7 @@ export const modelChecks: readonly Test[] = [
     title: 'one proposer that crashes twice between any two effects, and is asked for something else each time',
     nodes: agents({ acceptors: 1, proposers: 1 }),
     network: 'set',
-    requests: [ask('p1', paxos.lead), ask('p1', propose('x'), 1), ask('p1', propose('y'), 2)],
+    requests: [requestTo('p1', paxos.lead), requestTo('p1', propose('x'), 1), requestTo('p1', propose('y'), 2)],
     crashes: { most: 2, nodes: ['p1'] },
     properties: [paxos.oneValueChosen, paxos.uniqueNumbers],
     prunes: atMostNumbers({ p1: 3 }),
@@ -125,7 +126,7 @@ export const modelChecks: readonly Test[] = [
       node.id === 'a3' ? { ...node, role: 'scripted' } : node,
     ),
     network: 'set',
-    requests: [ask('p1', propose('x')), ask('l1', send('p1', { type: 'query' }))],
+    requests: [requestTo('p1', propose('x')), requestTo('l1', send('p1', { type: 'query' }))],
     properties: [paxos.learnedWasChosen],
     prunes: atMostNumbers({ p1: 2 }, 'counts acceptances'),
     bounds: { states: 30_000 },

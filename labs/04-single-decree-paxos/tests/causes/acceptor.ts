@@ -1,6 +1,6 @@
 /** Part A: what a failing run shows about an acceptor. */
 import { showName } from '#course';
-import { acceptedIn, isAcceptor, show } from '../rules/protocol.ts';
+import { acceptedIn, isAcceptor, show } from '../protocol.ts';
 import { type Handler, lastBoot, occasionOf, type Run, receipts, recipients, sentIn } from './run.ts';
 
 /** The acceptor's handlers from its first statement up to the one that contradicts it. */

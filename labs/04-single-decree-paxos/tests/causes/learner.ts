@@ -1,6 +1,6 @@
 /** Part C: what a failing run shows about learners, and about the proposers that they ask. */
 import { showName } from '#course';
-import { isLearner, isProposer } from '../rules/protocol.ts';
+import { isLearner, isProposer } from '../protocol.ts';
 import { awaitedProposer } from './progress.ts';
 import {
   duplicateIn,

@@ -1,6 +1,6 @@
 /** Parts B and D: what a failing run shows about proposers that get nowhere, or are slow. */
 import type { NodeId } from '#course';
-import { isProposer } from '../rules/protocol.ts';
+import { isProposer } from '../protocol.ts';
 import {
   type Handler,
   lastBoot,

@@ -1,6 +1,6 @@
 /** Parts B and D: what a failing run shows about a proposal that should not have been sent. */
 import { showName } from '#course';
-import { acceptedIn, isProposer, show } from '../rules/protocol.ts';
+import { acceptedIn, isProposer, show } from '../protocol.ts';
 import {
   duplicateIn,
   lastBoot,

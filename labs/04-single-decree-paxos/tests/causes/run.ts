@@ -1,7 +1,7 @@
 /** What the likely causes of this lab ask of a failing run. A handler's `n` is the number of its event. */
 import { type FailingRun, type LikelyCause, type NodeId, type RanHandler, typed } from '#course';
 import type { AcceptorStatus, PaxosMessage, PaxosOptions, ProposerStatus } from '../../messages.ts';
-import type { PaxosTypes } from '../rules/protocol.ts';
+import type { PaxosTypes } from '../protocol.ts';
 
 /** Which fields a status has depends on the agent's role. */
 type Types = Omit<PaxosTypes, 'status'> & { readonly status: Partial<AcceptorStatus & ProposerStatus> | null };

@@ -13,7 +13,7 @@ import {
   type PaxosTypes,
   REACTION_MAX,
   show,
-} from './protocol.ts';
+} from '../protocol.ts';
 
 const { property } = typed<PaxosTypes>();
 

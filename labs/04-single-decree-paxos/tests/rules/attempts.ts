@@ -4,7 +4,7 @@ import { entry, type NodeId, Overdue, type Ref, typed, type Violation } from '#c
 import type { PaxosOptions } from '../../messages.ts';
 import { lateAttempt, stuckProposer } from '../causes/progress.ts';
 import { findings, optionsIn } from '../causes/run.ts';
-import { acceptedIn, deltaOf, halfOf, inDeltas, isProposer, optionsOf, type PaxosTypes, valueIn } from './protocol.ts';
+import { acceptedIn, deltaOf, halfOf, inDeltas, isProposer, optionsOf, type PaxosTypes, valueIn } from '../protocol.ts';
 
 const { property } = typed<PaxosTypes>();
 

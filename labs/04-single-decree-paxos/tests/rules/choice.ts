@@ -14,7 +14,7 @@ import {
   learnedIn,
   majorityOf,
   type PaxosTypes,
-} from './protocol.ts';
+} from '../protocol.ts';
 
 const { property } = typed<PaxosTypes>();
 

@@ -1,8 +1,8 @@
 /** Part B: habits that are safe among some agents, but not among all those that the specification allows. */
 import { entry, type Facts, type NodeId, type Ref, typed, Violation } from '#course';
-import { ofInteroperable } from './liberties.ts';
+import { isProposer, type PaxosTypes } from '../protocol.ts';
+import { ofInteroperable } from './conventions.ts';
 import { uniqueNumbers } from './proposer.ts';
-import { isProposer, type PaxosTypes } from './protocol.ts';
 
 const { property } = typed<PaxosTypes>();
 

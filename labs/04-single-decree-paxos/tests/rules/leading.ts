@@ -1,7 +1,7 @@
 /** Part D: a proposer that was told to lead keeps its promises until it has a reason to start again. */
 import { type NodeId, type Ref, typed, Violation } from '#course';
+import { deltaOf, isProposer, majorityOf, type PaxosTypes } from '../protocol.ts';
 import { stableProposer } from './costs.ts';
-import { deltaOf, isProposer, majorityOf, type PaxosTypes } from './protocol.ts';
 
 const { property } = typed<PaxosTypes>();
 

@@ -3,8 +3,8 @@
 import { eventOf, type NodeId, Overdue, type Ref, showName, typed, Violation } from '#course';
 import { ignoredNews, mistimedQuery } from '../causes/learner.ts';
 import { findings, occasionOf } from '../causes/run.ts';
+import { deltaOf, inDeltas, isLearner, learnedIn, majorityOf, type PaxosTypes, REACTION_MAX } from '../protocol.ts';
 import { learnedInTheEnd } from './progress.ts';
-import { deltaOf, inDeltas, isLearner, learnedIn, majorityOf, type PaxosTypes, REACTION_MAX } from './protocol.ts';
 
 const { property } = typed<PaxosTypes>();
 

@@ -4,9 +4,9 @@ import { type Fold, type NodeId, Overdue, type Ref, showName, typed } from '#cou
 import { ignoredNews, ignoredQuery, tooFewQueries } from '../causes/learner.ts';
 import { endlessDuel, stuckProposer } from '../causes/progress.ts';
 import { findings } from '../causes/run.ts';
+import { isLearner, isProposer, type PaxosTypes, valueIn } from '../protocol.ts';
 import { acceptedByHalf, type Choice, count, noChoice } from './choice.ts';
 import { decisionDelays } from './costs.ts';
-import { isLearner, isProposer, type PaxosTypes, valueIn } from './protocol.ts';
 
 const { property } = typed<PaxosTypes>();
 

@@ -5,8 +5,8 @@ import type { ProposerStatus } from '../../messages.ts';
 import { ignoredQuery, keptSecret } from '../causes/learner.ts';
 import { stuckProposer } from '../causes/progress.ts';
 import { findings } from '../causes/run.ts';
+import { deltaOf, inDeltas, isProposer, majorityOf, optionsOf, type PaxosTypes } from '../protocol.ts';
 import { messagesPerDecision } from './costs.ts';
-import { deltaOf, inDeltas, isProposer, majorityOf, optionsOf, type PaxosTypes } from './protocol.ts';
 
 const { property } = typed<PaxosTypes<'proposer'>>();
 

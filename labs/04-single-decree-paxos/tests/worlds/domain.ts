@@ -4,7 +4,7 @@
  */
 import { type Features, typed, type WorldPlan } from '#course';
 import type { PaxosMessage, PaxosOptions } from '../../messages.ts';
-import type { PaxosTypes } from '../rules/protocol.ts';
+import type { PaxosTypes } from '../protocol.ts';
 
 const { domain } = typed<PaxosTypes>();
 

@@ -1,19 +1,20 @@
 /** Lab 04 C, hand-written schedules: a learner among scripted agents. */
-import { type Instruction, script, type Test } from '#course';
+
+import { type Script, script, type Test } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 
 const { accepted, calm, DELTA, eventually, learns, reaction, says, soon } = paxos;
 const { scenario } = paxos.partC;
-const { crash, expect, assume, never, restart, sends, wait } = script;
+const { assume, crash, expect, never, reboot, sends, wait } = script;
 
 /** These acceptors tell l1 that they have accepted the proposal. */
-const tell = (acceptors: readonly string[], n: number, value: string): Instruction[] =>
+const tell = (acceptors: readonly string[], n: number, value: string): Script =>
   acceptors.map((acceptor) => says(acceptor, 'l1', accepted(n, value)));
 
 const query = { type: 'query' } as const;
 
 /** The distinguished learner must tell the others, no matter how it learned. */
-const distinguished = (id: string, how: string, learning: readonly Instruction[]) =>
+const distinguished = (id: string, how: string, learning: Script) =>
   scenario({
     id,
     title: `the distinguished learner is the only one to hear what was chosen: ${how}`,
@@ -21,9 +22,9 @@ const distinguished = (id: string, how: string, learning: readonly Instruction[]
     ownRule: paxos.whoKnowsTells,
     world: calm({ scripted: 2, alsoScripted: 'acceptors', learners: 3, distinguishedLearner: true }, 1000),
     script: [
-      ...learning,
+      learning,
       assume(learns('l1', 'x'), soon, 'l1 was told what was chosen, but did not learn it.'),
-      ...['l2', 'l3'].map((node) =>
+      ['l2', 'l3'].map((node) =>
         expect(
           sends('l1', node, { type: 'learned', value: 'x' }),
           DELTA,
@@ -43,8 +44,8 @@ const asks = (id: string, how: string, count: number, learners: number) => {
     ownRule: paxos.learnedInTheEnd,
     world: calm({ scripted: proposers, alsoScripted: 'acceptors', learners }, 1500),
     script: [
-      ...paxos.named('l', learners).slice(1).map(crash),
-      ...proposers.map((silent) =>
+      paxos.named('l', learners).slice(1).map(crash),
+      proposers.map((silent) =>
         expect(
           sends(
             'l1',
@@ -57,7 +58,7 @@ const asks = (id: string, how: string, count: number, learners: number) => {
         ),
       ),
       // Now that l1 has asked, a majority reports a value that was chosen long ago.
-      ...tell(['a1', 'a2'], 3, 'x'),
+      tell(['a1', 'a2'], 3, 'x'),
       assume(
         learns('l1', 'x'),
         reaction,
@@ -76,16 +77,16 @@ export const learnerScenarios: readonly Test[] = [
     ownRule: paxos.interoperable,
     world: calm({ scripted: 2, alsoScripted: 'acceptors', acceptors: 4, learners: 1 }, 1000),
     script: [
-      ...tell(['a1', 'a4', 'a4'], 3, 'x'),
+      tell(['a1', 'a4', 'a4'], 3, 'x'),
       assume(sends('a4', 'l1', { type: 'accepted' }), soon, 'a4 did not report its acceptance.'),
       never(learns('l1'), soon, 'l1 learned x, but only two of four acceptors accepted it, which is not a majority.'),
-      ...tell(['a2'], 3, 'x'),
+      tell(['a2'], 3, 'x'),
       assume(
         learns('l1', 'x'),
         reaction,
         'Three of four acceptors told l1 that they accepted proposal 3 (x), but it did not learn x.',
       ),
-      ...tell(['a3'], 3, 'x'),
+      tell(['a3'], 3, 'x'),
       wait(soon),
     ],
   }),
@@ -98,18 +99,18 @@ export const learnerScenarios: readonly Test[] = [
     ownRule: paxos.learnedInTheEnd,
     world: calm({ scripted: 2, alsoScripted: 'acceptors', acceptors: 5, learners: 1 }, 1000),
     script: [
-      ...tell(['a1'], 2, 'x'),
-      ...tell(['a2'], 5, 'y'),
-      ...tell(['a3'], 2, 'x'),
-      ...tell(['a3'], 8, 'x'),
-      ...tell(['a4'], 5, 'y'),
-      ...tell(['a5'], 8, 'x'),
+      tell(['a1'], 2, 'x'),
+      tell(['a2'], 5, 'y'),
+      tell(['a3'], 2, 'x'),
+      tell(['a3'], 8, 'x'),
+      tell(['a4'], 5, 'y'),
+      tell(['a5'], 8, 'x'),
       never(
         learns('l1'),
         soon,
         'l1 learned a value, but no proposal has been accepted by three of the five acceptors.',
       ),
-      ...tell(['a4'], 8, 'x'),
+      tell(['a4'], 8, 'x'),
       expect(
         learns('l1', 'x'),
         reaction,
@@ -129,11 +130,11 @@ export const learnerScenarios: readonly Test[] = [
       1000,
     ),
     script: [
-      ...tell(['a1'], 11, 'x'),
+      tell(['a1'], 11, 'x'),
       wait(DELTA),
-      ...tell(['a2', 'a3'], 1, 'x'),
+      tell(['a2', 'a3'], 1, 'x'),
       never(learns('l1'), soon, 'l1 learned x, but only two of five acceptors accepted proposal 1, and one 11.'),
-      ...tell(['a3', 'a4'], 11, 'x'),
+      tell(['a3', 'a4'], 11, 'x'),
       expect(
         learns('l1', 'x'),
         reaction,
@@ -172,8 +173,7 @@ export const learnerScenarios: readonly Test[] = [
         reaction + DELTA,
         'a1 and a2 told l1 that they accepted proposal 3 (x), but it did not learn x.',
       ),
-      crash('l1'),
-      restart('l1'),
+      reboot('l1'),
       expect(
         learns('l1', 'x'),
         20 * DELTA,

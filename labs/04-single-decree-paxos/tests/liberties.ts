@@ -1,6 +1,7 @@
 /** What scripted agents and ours do, although some designs never would. */
-import { type LikelyCause, type Rule, typed } from '#course';
-import type { PaxosMessage } from '../../messages.ts';
+import { typed } from '#course';
+import type { PaxosMessage } from '../messages.ts';
+import { ofInteroperable } from './rules/conventions.ts';
 
 // `PaxosTypes` is inferred from the protocol, which lists these liberties.
 const { liberty } = typed<{
@@ -10,32 +11,6 @@ const { liberty } = typed<{
   status: unknown;
   options: unknown;
 }>();
-
-export const disjointNumbers: LikelyCause = {
-  saying: ['both use the number'],
-  text:
-    'Each proposer needs its own numbers, however many proposers there are. ' +
-    'Derive them from its position in this.options.proposers and from the length of that list.',
-};
-
-export const ofInteroperable: Rule = {
-  id: 'interoperable',
-  class: 'convention',
-  rule:
-    'No two proposers use the same number, no agent takes exactly half of the acceptors for a majority, and each ' +
-    'copes with the liberties of other designs.',
-  source: 'Lamport 2001, §2.2 and §2.5',
-  cause: [
-    disjointNumbers,
-    {
-      saying: ['not a majority'],
-      text:
-        'A majority is more than half of the acceptors. With an even number of them, ' +
-        'check the rounding and the comparison.',
-    },
-  ],
-  lecture: 'proposers',
-};
 
 /** In phase 2(a) of §2.2, accepts go only to acceptors that have promised, so accepting need not raise the promise. */
 export const skipsPromise = liberty<{ [acceptorAndNumber: string]: true }>({

@@ -1,9 +1,8 @@
 /** Lab 04 A, played proposers against one acceptor. */
 
-import type { Draw, Fault, Mixture, PlannedWorld, RequestPlan } from '#course';
-import { repeated } from '#course';
+import { type Draw, type Fault, type Mixture, type PlannedWorld, type RequestPlan, repeated } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
-import { ascending, cast, companyWith, played, valuePool } from './played.ts';
+import { ascending, cast, companyWith, playedId, valuePool } from './played.ts';
 
 /**
  * Any sequence of prepares and accepts is legal if each number has one proposer and one value: the other acceptors may
@@ -12,7 +11,7 @@ import { ascending, cast, companyWith, played, valuePool } from './played.ts';
  */
 function world(draw: Draw, has: Mixture): PlannedWorld {
   const company = companyWith(draw, has);
-  const who = { ...company, proposers: company.proposers.map(played), ...(has('learners') ? {} : { learners: [] }) };
+  const who = { ...company, proposers: company.proposers.map(playedId), ...(has('learners') ? {} : { learners: [] }) };
   const { delta, proposers } = who;
   const judged = draw.pick(who.acceptors, 'judged');
   const count = draw.chance('long') < 0.12 ? draw.integer(300, 1100, 'count') : draw.integer(90, 130, 'count');
@@ -28,11 +27,11 @@ function world(draw: Draw, has: Mixture): PlannedWorld {
   for (let i = 0; i < count; i++) {
     const newest = Math.floor((i * numbers.length) / count);
     const back = draw.pick([...repeated(0, { times: 4 }), 1, 1, 2, draw.integer(0, newest, 'very late', i)], 'back', i);
-    const place = Math.max(0, newest - back);
-    const n = numbers[place] ?? 1;
-    const value = draw.pick(values, 'value', place);
+    const index = Math.max(0, newest - back);
+    const n = numbers[index] ?? 1;
+    const value = draw.pick(values, 'value', index);
     const message = draw.chance('accepts', i) < acceptRate ? paxos.accept(n, value) : paxos.prepare(n);
-    if (i === 0 || draw.chance('duplicate', i) > 0.15) last = { node: draw.pick(proposers, 'owner', place), message };
+    if (i === 0 || draw.chance('duplicate', i) > 0.15) last = { node: draw.pick(proposers, 'owner', index), message };
     at += draw.pick(pauses, 'pause', i) * draw.between(1, 1.5, 'jitter', i) * delta;
     requests.push({ at, node: last.node, request: paxos.send(judged, last.message) });
     if (draw.chance('crashes', i) >= crashRate) continue;

@@ -1,7 +1,9 @@
 /** Lab 04 B, C and D: played acceptors, rivals and learners against one proposer. */
+
 import {
   type Draw,
   type Fault,
+  filters,
   type Mixture,
   type NodeId,
   type PlannedWorld,
@@ -11,7 +13,7 @@ import {
   unscored,
 } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
-import { cast, companyWith, majorityIn, played, valuePool } from './played.ts';
+import { cast, companyWith, majorityIn, playedId, valuePool } from './played.ts';
 import { type Play, playAcceptors, type Votes } from './played-acceptors.ts';
 
 const { endsWhen } = typed<paxos.PaxosTypes>();
@@ -82,7 +84,7 @@ const world =
   (draw: Draw, has: Mixture): PlannedWorld => {
     const company = companyWith(draw, has, draw.chance('small') < 0.15 ? {} : { acceptors: 3, proposers: 2 });
     const proposer = draw.pick(company.proposers, 'judged');
-    const proposers = company.proposers.map((it) => (it === proposer ? it : played(it)));
+    const proposers = company.proposers.map((it) => (it === proposer ? it : playedId(it)));
     const who = { ...company, proposers, ...(emphasis.isAboutLearners || has('learners') ? {} : { learners: [] }) };
     const { delta, acceptors, learners } = who;
     const drawn = draw.pick(emphasis.endings, 'ending');
@@ -102,7 +104,7 @@ const world =
     const endsWithValue = learner === undefined;
     const { requests, faults, end } = schedule(draw, who, { proposer, values, prompts, endsWithValue });
     const healAt = end + (ending === 'outage' ? draw.integer(300, 2500, 'outage') * delta : 0);
-    const outage = { from: proposer, window: [end, healAt], then: { kind: 'drop' } } as const;
+    const outage = filters.drop({ from: proposer, window: [end, healAt] });
     const repeated = [paxos.propose(draw.pick(values, 'repeated')), ...leads];
     const load = ending === 'load' ? { every: draw.between(0.2, 0.6, 'every') * delta, requests: repeated } : undefined;
     const doomed = draw.shuffle(acceptors, 'doomed').slice(majorityIn(acceptors));

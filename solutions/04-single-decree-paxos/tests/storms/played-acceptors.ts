@@ -2,6 +2,7 @@
  * Lab 04, the acceptors that a test plays against one proposer. Between its messages, played rivals make attempts of
  * their own. Until the network heals, most attempts get just enough promises, and too few acceptances.
  */
+
 import { type Draw, entry, type NodeId, typed, type WorkloadReaction } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 import { attempt, leap, majorityIn, type PlayedAcceptor, playedAcceptors, takes } from './played.ts';

@@ -1,7 +1,8 @@
 /** Lab 04 C, played acceptors and proposers against one learner. The other learners hear from no acceptor. */
+
 import { type Draw, type Mixture, type NodeId, type PlannedWorld, type RequestPlan, typed, unscored } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
-import { ascending, attempt, cast, companyWith, majorityIn, played, playedAcceptors, valuePool } from './played.ts';
+import { ascending, attempt, cast, companyWith, majorityIn, playedAcceptors, playedId, valuePool } from './played.ts';
 
 const { workload, endsWhen } = typed<paxos.PaxosTypes>();
 
@@ -17,8 +18,8 @@ function history(draw: Draw, { acceptors: ids, proposers, delta }: paxos.Company
   const chosenAt = Math.floor(draw.pick([0.3, 0.8, 0.95], 'chosen at') * (numbers.length - 1));
   const values = valuePool(draw);
   const isLeftOut = draw.chance('left out') < 0.35;
-  const step = (draw.between(30, 120, 'span') * delta) / numbers.length;
-  const spread = draw.pick([0, 0, 1, 5, numbers.length / 2], 'spread') * step;
+  const gap = (draw.between(30, 120, 'span') * delta) / numbers.length;
+  const spread = draw.pick([0, 0, 1, 5, numbers.length / 2], 'spread') * gap;
   const requests: RequestPlan[] = [];
   let chosen = { value: '', at: 0 };
   for (const [i, n] of numbers.entries()) {
@@ -27,19 +28,19 @@ function history(draw: Draw, { acceptors: ids, proposers, delta }: paxos.Company
     const votes = isChosen ? majority : i < chosenAt ? few : draw.pick([few, majority, ids.length], 'any', i);
     const wanted = { n, value: draw.pick(values, 'value', i), votes, isDivisive: true };
     const { value = '', voters = [] } = attempt(draw, acceptors, wanted, i) ?? {};
-    if (i === chosenAt) chosen = { value, at: i * step + spread + delta };
-    for (const [place, node] of voters.entries()) {
-      const to = isLeftOut && place >= majority - 1 ? draw.pick(proposers, 'owner', i) : learner;
-      const at = i * step + draw.between(0, spread, 'sent', i, place);
+    if (i === chosenAt) chosen = { value, at: i * gap + spread + delta };
+    for (const [index, node] of voters.entries()) {
+      const to = isLeftOut && index >= majority - 1 ? draw.pick(proposers, 'owner', i) : learner;
+      const at = i * gap + draw.between(0, spread, 'sent', i, index);
       requests.push({ at, node, request: paxos.send(to, paxos.accepted(n, value)) });
     }
   }
-  return { requests, chosen, span: numbers.length * step + spread + delta };
+  return { requests, chosen, span: numbers.length * gap + spread + delta };
 }
 
 function world(draw: Draw, has: Mixture): PlannedWorld {
   const company = companyWith(draw, has, draw.chance('small') < 0.2 ? {} : { acceptors: 3, proposers: 2, learners: 2 });
-  const who = { ...company, proposers: company.proposers.map(played) };
+  const who = { ...company, proposers: company.proposers.map(playedId) };
   const { delta, learners, proposers } = who;
   const judged = draw.pick(who.distinguishedLearner ? learners.slice(0, 1) : learners, 'judged');
   const { requests, chosen, span } = history(draw, who, judged);

@@ -3,6 +3,7 @@
  * has its own mix of faults. After healing, a bare majority of acceptors is up. In parts B and C only one proposer is,
  * so backoff is not needed.
  */
+
 import {
   type Draw,
   drawFaults,
@@ -83,6 +84,33 @@ function interrupted(draw: Draw): PlannedWorld {
   const network = { delay: [delta / 10, delta], filters } as const;
   return { plan: { nodes, network, faults, requests, healAt: 60 * delta, until: 120 * delta } };
 }
+
+export const gentleProposers = paxos.partB.storm({
+  id: 'gentle-proposers',
+  title: 'one to five proposers; some messages are lost, proposers crash',
+  properties: [
+    paxos.uniqueNumbers,
+    paxos.interoperable,
+    paxos.p2c,
+    paxos.onlyProposed,
+    paxos.oneValueChosen,
+    paxos.nextAttempt,
+    paxos.chosenInTheEnd,
+  ],
+  seeds: 20,
+  features: ['lead'],
+  world(draw) {
+    const who = { ...company(draw), learners: [] };
+    const { acceptors, proposers } = who;
+    return rough(draw, who, {
+      restarts: 60,
+      requests: 200,
+      span: 160,
+      up: [...acceptors, draw.pick(proposers, 'survivor')],
+      calmFor: 1200,
+    });
+  },
+});
 
 export const storms: readonly Test[] = [
   /** Shows what the acceptor's rules are for. */

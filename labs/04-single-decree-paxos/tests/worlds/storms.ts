@@ -1,108 +1,20 @@
-/** Building blocks for the worlds of public and hidden tests: agents, requests and faults. */
+/** What storms draw: agents, values, requests and faults. */
 import {
   type Draw,
   type Fault,
+  filters,
   type MessageFilter,
   type NodeId,
-  type NodePlan,
   type PlannedWorld,
   textsOf,
-  typed,
-  type WorldPlan,
+  times,
   within,
 } from '#course';
-import type { PaxosMessage, PaxosOptions } from '../../messages.ts';
-import { promises, usualMax } from '../worlds/domain.ts';
-import type { PaxosTypes } from './protocol.ts';
-
-/** Δ for hand-written schedules, in ms. Storms and statistical tests draw their own. */
-export const DELTA = 20;
-
-/** A list of ids, or a count. */
-type Who = number | readonly NodeId[];
-
-export interface Cast {
-  /** Default 3. */
-  readonly acceptors?: Who;
-  readonly proposers?: Who;
-  readonly learners?: Who;
-  /** Scripted proposers. They are listed under `proposers` in the options. */
-  readonly scripted?: Who;
-  /** These agents are scripted too. */
-  readonly alsoScripted?: 'acceptors' | 'learners';
-  /** Whether the first learner is distinguished. */
-  readonly distinguishedLearner?: boolean;
-  /** Δ, ms. Default `DELTA`. */
-  readonly delta?: number;
-}
-
-/** `named('a', 3)` is a1, a2, a3. */
-export const named = (letter: string, count: number): NodeId[] =>
-  Array.from({ length: count }, (_, i) => `${letter}${i + 1}`);
-
-export function agents(cast: Cast): NodePlan[] {
-  const ids = (letter: string, who: Who = 0) => (typeof who === 'number' ? named(letter, who) : who);
-  const acceptors = ids('a', cast.acceptors ?? 3);
-  const learners = ids('l', cast.learners);
-  const proposers = ids('p', cast.proposers);
-  const scripted = ids('s', cast.scripted);
-  const options: PaxosOptions = {
-    proposers: [...proposers, ...scripted],
-    acceptors: [...acceptors],
-    learners: [...learners],
-    delay: cast.delta ?? DELTA,
-    ...(cast.distinguishedLearner && learners[0] !== undefined && { distinguishedLearner: learners[0] }),
-  };
-  const all = (members: readonly NodeId[], role: string) => members.map((id) => ({ id, role, options }));
-  return [
-    ...all(proposers, 'proposer'),
-    ...all(scripted, 'scripted'),
-    ...all(acceptors, cast.alsoScripted === 'acceptors' ? 'scripted' : 'acceptor'),
-    ...all(learners, cast.alsoScripted === 'learners' ? 'scripted' : 'learner'),
-  ];
-}
-
-/** A world for scripts that lasts `until` Δ. Nothing goes wrong unless the script or `more` says so. */
-export const calm = (cast: Cast, until: number, more: Partial<WorldPlan> = {}): PlannedWorld => ({
-  plan: { nodes: agents(cast), network: { delay: DELTA / 2 }, until: until * DELTA, ...more },
-});
-
-/** What a proposer asks of an acceptor. */
-export type Asking = Extract<PaxosMessage, { type: 'prepare' | 'accept' }>;
-
-/** As `calm`, but the acceptors are scripted. They remember nothing, and send whatever `replyTo` returns. */
-export function withReplies(
-  cast: Cast,
-  until: number,
-  replyTo: (acceptor: NodeId, message: Asking) => PaxosMessage | undefined,
-): PlannedWorld {
-  const nodes = agents(cast).map((node) => (node.role === 'acceptor' ? { ...node, role: 'relay' } : node));
-  const workload = typed<PaxosTypes>().workload({
-    init: () => ({ state: null }),
-    onOutput(state, node, output) {
-      if (output?.type !== 'received') return { state };
-      const { from, message } = output;
-      const reply = message.type === 'prepare' || message.type === 'accept' ? replyTo(node, message) : undefined;
-      return {
-        state,
-        requests: reply ? [{ node, after: 0, request: { type: 'send', to: from, message: reply } }] : [],
-      };
-    },
-  });
-  return { ...calm(cast, until, { nodes }), workload };
-}
-
-/** The first message of this type on each link is lost. */
-export const lose = (type: string): MessageFilter => ({ type, nth: 1, then: { kind: 'drop' } });
-
-/** Accepts take Δ and all other messages a fraction of it, so there is always time to pre-empt them. */
-export const slowAccepts = (delta: number, ...share: [number] | [number, number]): WorldPlan['network'] => ({
-  delay: [share[0] * delta, (share[1] ?? share[0]) * delta],
-  filters: [{ type: 'accept', then: { kind: 'deliver', delay: delta } }],
-});
+import { agents, named } from './agents.ts';
+import { promises, usualMax } from './domain.ts';
 
 /** Skips 10, which is one of the unusual ids. */
-const ordinaryId = (place: number): string => `${place + (place < 9 ? 1 : 2)}`;
+const ordinaryId = (index: number): string => `${index + (index < 9 ? 1 : 2)}`;
 
 /** Names this many agents. In half of the worlds, half of them have unusual ids. */
 const idsOf = (draw: Draw, letter: string, count: number): NodeId[] =>
@@ -171,7 +83,7 @@ export function rough(draw: Draw, who: Company, more: Rough): PlannedWorld {
   const cut = has('partition') ? (more.partitions ?? 0) : 0;
   // Otherwise a value is chosen early, and the run never shows whether these agents can still choose one after the
   // faults.
-  const fruitless = { type: 'accept', window: [0, healAt], then: { kind: 'drop' } } as const;
+  const fruitless = filters.drop({ type: 'accept', window: [0, healAt] });
   return {
     plan: {
       nodes,
@@ -203,19 +115,19 @@ export function rough(draw: Draw, who: Company, more: Rough): PlannedWorld {
 
 /** Some messages are lost, some duplicated, and some reordered. */
 export const lossy = (draw: Draw, delta: number, has: (kind: string) => boolean): MessageFilter[] => [
-  ...(has('loss') ? [{ chance: draw.between(0.02, 0.2, 'loss'), then: { kind: 'drop' } } as const] : []),
-  ...(has('copies') ? [{ chance: 0.1, then: { kind: 'duplicate', copies: 1, spread: [0, 15 * delta] } } as const] : []),
+  ...(has('loss') ? [filters.drop({ chance: draw.between(0.02, 0.2, 'loss') })] : []),
+  ...(has('copies') ? [filters.duplicate({ chance: 0.1 }, [0, 15 * delta])] : []),
   ...(has('late') ? [{ chance: 0.15, then: { kind: 'reorder', by: [delta / 2, 12 * delta] } } as const] : []),
 ];
 
 /** `count` values, in all the forms that the handout promises. One in ten repeats another. */
 export function valuesOf(draw: Draw, count: number): string[] {
-  const values = textsOf(draw, promises.values, count, (place) => `v${place + 1}`);
+  const values = textsOf(draw, promises.values, count, (index) => `v${index + 1}`);
   return values.map((value, i) => (draw.chance('again', i) < 0.1 ? draw.pick(values, 'which again', i) : value));
 }
 
 /**
- * Each proposer is given a value near the end of the span. The other requests go to any proposer at any time, and one
+ * Each proposer gets a value near the end of the span. The other requests go to any proposer at any time, and one
  * in four of them is `lead` instead.
  */
 function proposals(draw: Draw, proposers: readonly NodeId[], count: number, span: number) {
@@ -245,7 +157,7 @@ export const crashes = (
   { span, delta }: Within,
   what = 'crash',
 ): Fault[] =>
-  Array.from({ length: count }, (_, i) => ({
+  times(count, (i) => ({
     kind: 'crash',
     node: draw.pick(nodes, what, 'node', i),
     at: draw.between(0, span, what, 'at', i),
@@ -255,7 +167,7 @@ export const crashes = (
 
 /** One or two agents are cut off from all the others, sometimes in one direction only. */
 const partitions = (draw: Draw, nodes: readonly NodeId[], count: number, { span, delta }: Within): Fault[] =>
-  Array.from({ length: count }, (_, i) => {
+  times(count, (i) => {
     const cut = [...new Set([draw.pick(nodes, 'cut', i), draw.pick(nodes, 'cut too', i)])];
     const rest = nodes.filter((node) => !cut.includes(node));
     return {

@@ -2,17 +2,18 @@
  * Lab 04 B, hand-written schedules. s1 is a scripted proposer. A proposer may use any numbers, so the scripts wait for
  * the outcome of an attempt rather than for a particular number.
  */
-import { type Instruction, type NodeId, script, type Test, typed, unscored } from '#course';
+
+import { filters, type NodeId, type Script, script, type Test, typed, unscored } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 
 type ProposerStatus = paxos.ProposerStatus;
-const { calm, DELTA, eventually, lose, persuades, prepare, prepares, propose, says } = paxos;
+const { calm, DELTA, eventually, persuades, prepare, prepares, propose, says } = paxos;
 const { scenario } = paxos.partB;
-const { ask, crash, expect, assume, hold, release, releaseAll, restart, sends, wait } = script;
+const { ask, assume, crash, expect, heal, hold, may, reboot, release, restart, sends, wait } = script;
 
 /** The acceptor has accepted this proposal from s1. */
-const givenAccepted = (acceptor: NodeId, n: number, value: string): Instruction[] => [
-  ...paxos.proposesTo(acceptor, n, value),
+const hasAccepted = (acceptor: NodeId, n: number, value: string): Script => [
+  paxos.proposesTo(acceptor, n, value),
   assume(
     sends(acceptor, 's1', { type: 'accepted' }),
     5 * DELTA,
@@ -30,17 +31,17 @@ const twoReports = (id: string, first: NodeId, second: NodeId, wanted = 'z') =>
     world: calm({ proposers: 1, scripted: 1 }, 500),
     script: [
       crash('a3'),
-      ...paxos.proposesTo('a1', 9, 'x'),
-      ...givenAccepted('a2', 10, 'y'),
+      paxos.proposesTo('a1', 9, 'x'),
+      hasAccepted('a2', 10, 'y'),
       hold({ to: 'p1', type: 'promise' }),
       ask('p1', propose(wanted)),
-      ...['a1', 'a2'].map((a) =>
+      ['a1', 'a2'].map((a) =>
         assume(sends(a, 'p1', { type: 'promise' }), 100 * DELTA, `p1 never prepared a number that ${a} could promise.`),
       ),
       release({ from: first }),
       wait(1),
       release({ from: second }),
-      releaseAll,
+      heal('late'),
       assume(
         sends('a1', 'p1', { type: 'accepted', value: 'y' }),
         eventually,
@@ -50,10 +51,25 @@ const twoReports = (id: string, first: NodeId, second: NodeId, wanted = 'z') =>
   });
 
 /** Makes sure that a run has two different numbers in every design, which is the goal of `uniqueNumbers`. */
-const secondNumber = [ask('p2', propose('z')), script.may(prepares('p2'), 5 * DELTA)];
+const secondNumber = [ask('p2', propose('z')), may(prepares('p2'), 5 * DELTA)];
 
 const shows = (phase: ProposerStatus['phase'], proposer = 'p1') =>
   typed<paxos.PaxosTypes<'proposer'>>().script.status(proposer, (now) => now.phase === phase && now.n > 0);
+
+export const oneAfterAnother = scenario({
+  id: 'lone-proposer',
+  title: 'one proposer, and then another one, on a network that loses nothing',
+  properties: [paxos.onlyProposed, paxos.uniqueNumbers, unscored(paxos.p2c)],
+  ownRule: paxos.chosenInTheEnd,
+  world: calm({ proposers: 2 }, 500),
+  script: [
+    ask('p1', propose('x')),
+    expect(persuades('p1', 'x'), eventually, 'p1 was asked to propose x, but no acceptor ever accepted it.'),
+    ask('p2', propose('y')),
+    assume(sends('p2', 'a1', { type: 'prepare' }), 40 * DELTA, 'p2 was asked to propose y, but sent no prepare.'),
+    wait(100 * DELTA), // if p2 sends y, that violates p2c, and not this scenario's own rule
+  ],
+});
 
 export const proposerScenarios: readonly Test[] = [
   scenario({
@@ -66,7 +82,7 @@ export const proposerScenarios: readonly Test[] = [
       hold({ to: 'p1' }),
       ask('p1', propose('x')),
       expect(shows('prepare'), DELTA, 'p1 was asked to propose x, but its status never said `prepare` with a number.'),
-      releaseAll,
+      heal('late'),
       hold({ to: 'p1', type: 'accepted' }),
       expect(
         shows('accept'),
@@ -74,7 +90,7 @@ export const proposerScenarios: readonly Test[] = [
         `Nothing is lost, but p1's status did not go on to \`accept\` within ${paxos.deltas(2)}.`,
       ),
       wait(DELTA),
-      releaseAll,
+      heal('late'),
       expect(
         shows('idle'),
         2 * DELTA,
@@ -125,11 +141,11 @@ export const proposerScenarios: readonly Test[] = [
       crash('a3'),
       crash('a4'),
       hold({ from: 'p1', type: 'accept' }),
-      ...givenAccepted('a1', 1, 'w'),
+      hasAccepted('a1', 1, 'w'),
       ask('p1', propose('x')),
       wait(6 * DELTA),
       restart('a3'),
-      releaseAll,
+      heal('late'),
       expect(
         sends(paxos.anyAcceptor(4), 'p1', { type: 'accepted' }), // p2c checks the value
         eventually,
@@ -151,8 +167,7 @@ export const proposerScenarios: readonly Test[] = [
       ask('p1', propose('x')),
       assume(sends('p1', paxos.anyAcceptor(), { type: 'accept' }), 40 * DELTA, 'p1 never got as far as its accepts.'),
       crash('a2'),
-      script.discard({}),
-      releaseAll,
+      heal(),
       restart('a3'),
       expect(
         sends('a3', 'p1', { type: 'accepted', value: 'x' }),
@@ -168,7 +183,12 @@ export const proposerScenarios: readonly Test[] = [
     title: 'one of three acceptors is down, the first prepares are lost, and later the first accepts',
     properties: [paxos.onlyProposed],
     ownRule: paxos.chosenInTheEnd,
-    world: calm({ proposers: 1 }, 500, { network: { delay: DELTA / 2, filters: [lose('prepare'), lose('accept')] } }),
+    world: calm({ proposers: 1 }, 500, {
+      network: {
+        delay: DELTA / 2,
+        filters: [filters.drop({ type: 'prepare', nth: 1 }), filters.drop({ type: 'accept', nth: 1 })],
+      },
+    }),
     script: [
       crash('a1'),
       ask('p1', propose('x')),
@@ -195,14 +215,14 @@ export const proposerScenarios: readonly Test[] = [
     world: calm({ proposers: 2, scripted: 1 }, 500, {
       network: {
         delay: DELTA / 2,
-        filters: [{ type: 'promise', from: 'a1', to: 'p1', then: { kind: 'duplicate', copies: 1, spread: 2 * DELTA } }],
+        filters: [filters.duplicate({ type: 'promise', from: 'a1', to: 'p1' }, 2 * DELTA)],
       },
     }),
     script: [
       // This forces p1's number above 7, in any design.
       says('s1', 'a1', prepare(7)),
       says('s1', 'a2', prepare(7)),
-      ...givenAccepted('a3', 7, 'y'),
+      hasAccepted('a3', 7, 'y'),
       hold({ from: 'a3', to: 'p1', type: 'promise' }),
       hold({ to: 'p1', type: 'accepted' }),
       ask('p1', propose('x')),
@@ -213,7 +233,7 @@ export const proposerScenarios: readonly Test[] = [
       ),
       release({ type: 'promise' }),
       wait(30 * DELTA), // by then p1 has tried again, however long its pause is
-      releaseAll,
+      heal('late'),
       wait(3 * DELTA),
       ask('p2', propose('z')),
       // It may find that x is chosen and stop there, but its number must differ from p1's.
@@ -227,7 +247,9 @@ export const proposerScenarios: readonly Test[] = [
     title: 'a proposer that leads gets its value, and its first accepts are lost',
     properties: [paxos.onlyProposed],
     ownRule: paxos.chosenInTheEnd,
-    world: calm({ proposers: 1 }, 500, { network: { delay: DELTA / 2, filters: [lose('accept')] } }),
+    world: calm({ proposers: 1 }, 500, {
+      network: { delay: DELTA / 2, filters: [filters.drop({ type: 'accept', nth: 1 })] },
+    }),
     script: [
       ask('p1', paxos.lead),
       wait(5 * DELTA),
@@ -247,7 +269,7 @@ export const proposerScenarios: readonly Test[] = [
     properties: [paxos.interoperable],
     ownRule: paxos.interoperable,
     world: calm({ acceptors: 1, proposers: paxos.promises.proposers.to }, 500),
-    script: [crash('a1'), ...['p1', 'p2', 'p11', 'p12'].map((node) => ask(node, propose('x'))), wait(32 * DELTA)],
+    script: [crash('a1'), ['p1', 'p2', 'p11', 'p12'].map((node) => ask(node, propose('x'))), wait(32 * DELTA)],
   }),
 
   scenario({
@@ -258,12 +280,11 @@ export const proposerScenarios: readonly Test[] = [
     world: calm({ acceptors: 1, proposers: 2 }, 500),
     script: [
       ask('p1', propose('x')),
-      script.may(persuades('p1', 'x'), 10 * DELTA),
-      crash('p1'),
-      restart('p1'),
+      may(persuades('p1', 'x'), 10 * DELTA),
+      reboot('p1'),
       ask('p1', propose('y')),
-      script.may(prepares('p1'), 5 * DELTA),
-      ...secondNumber,
+      may(prepares('p1'), 5 * DELTA),
+      secondNumber,
     ],
   }),
 
@@ -275,20 +296,20 @@ export const proposerScenarios: readonly Test[] = [
     world: calm({ proposers: 2, scripted: 1 }, 500),
     script: [
       says('s1', 'a3', prepare(paxos.promises.numbers.to)),
-      ...['a1', 'a2'].map(crash),
+      ['a1', 'a2'].map(crash),
       wait(DELTA),
       ask('p1', propose('x')),
-      script.may(sends('a3', 'p1', { type: 'refused' }), 5 * DELTA),
+      may(sends('a3', 'p1', { type: 'refused' }), 5 * DELTA),
       wait(DELTA / 4),
       crash('a3'),
-      ...['a1', 'a2'].map(restart),
-      script.may(persuades('p1', 'x'), 40 * DELTA),
-      ...['p1', 'a1', 'a2'].map(crash),
+      ['a1', 'a2'].map(restart),
+      may(persuades('p1', 'x'), 40 * DELTA),
+      ['p1', 'a1', 'a2'].map(crash),
       wait(DELTA),
-      ...['p1', 'a3'].map(restart),
+      ['p1', 'a3'].map(restart),
       ask('p1', propose('y')),
       wait(32 * DELTA),
-      ...secondNumber,
+      secondNumber,
     ],
   }),
 ];

@@ -1,8 +1,10 @@
-/** Steps for this lab's scripts. The steps common to all labs are in `steps` of `#course`. */
-import { type Instruction, type Json, type NodeId, script, type Watch } from '#course';
+/** The words of this lab's scripts. Those common to all labs are in `script` of `#course`. */
+import { type Instruction, type Json, type NodeId, type Script, script, type Watch } from '#course';
 import type { PaxosMessage, ProposerRequest } from '../../messages.ts';
-import { inDeltas, REACTION_MAX } from './protocol.ts';
-import { DELTA, named } from './worlds.ts';
+import { inDeltas, REACTION_MAX } from '../protocol.ts';
+import { DELTA, named } from './agents.ts';
+
+const { ask, crash, crashInside, expect, output, restart, sends, wait } = script;
 
 export const prepare = (n: number): PaxosMessage => ({ type: 'prepare', n });
 export const accept = (n: number, value: string): PaxosMessage => ({ type: 'accept', n, value });
@@ -13,25 +15,20 @@ export const lead: ProposerRequest = { type: 'lead' };
 /** A request to a scripted agent. */
 export const send = (to: NodeId, message: PaxosMessage): Json => ({ type: 'send', to, message });
 
-export const says = (node: NodeId, to: NodeId, message: PaxosMessage): Instruction =>
-  script.ask(node, send(to, message));
+export const says = (node: NodeId, to: NodeId, message: PaxosMessage): Instruction => ask(node, send(to, message));
 
 /** s1 prepares before it proposes, because an acceptor need not accept a number whose prepare it has missed. */
-export const proposesTo = (acceptor: NodeId, n: number, value: string): Instruction[] => [
+export const proposesTo = (acceptor: NodeId, n: number, value: string): Script => [
   says('s1', acceptor, prepare(n)),
-  script.wait(1),
+  wait(1),
   says('s1', acceptor, accept(n, value)),
 ];
 
 /** The agent crashes, and crashes again after the first effect of its restart, then after the second and the third. */
-export const crashesWhileRestarting = (node: NodeId): Instruction[] => [
-  script.crash(node),
-  ...[1, 2, 3].flatMap((keep): Instruction[] => [
-    { kind: 'crash-inside', node, keep },
-    script.restart(node),
-    script.wait(1),
-  ]),
-  script.restart(node),
+export const crashesWhileRestarting = (node: NodeId): Script => [
+  crash(node),
+  [1, 2, 3].map((keep) => [crashInside(node, keep), restart(node), wait(1)]),
+  restart(node),
 ];
 
 /** An agent answers within Δ, and the message that it answers takes another Δ/2. */
@@ -48,20 +45,20 @@ export const deltas = (count: number, delta = DELTA): string => inDeltas(count, 
 export const anyAcceptor = (count = 3): NodeId[] => named('a', count);
 
 export const prepares = (proposer: NodeId, acceptors?: number): Watch =>
-  script.sends(proposer, anyAcceptor(acceptors), { type: 'prepare' });
+  sends(proposer, anyAcceptor(acceptors), { type: 'prepare' });
 
 /** Some acceptor accepts this value and notifies the proposer. */
 export const persuades = (proposer: NodeId, value: string, acceptors?: number): Watch =>
-  script.sends(anyAcceptor(acceptors), proposer, { type: 'accepted', value });
+  sends(anyAcceptor(acceptors), proposer, { type: 'accepted', value });
 
 export const learns = (learner: NodeId, value?: string): Watch =>
-  script.output(learner, { type: 'learned', ...(value !== undefined && { value }) });
+  output(learner, { type: 'learned', ...(value !== undefined && { value }) });
 
 /** n is the highest number that the acceptor has seen, so it must promise. The properties check what it reports. */
-export const expectPromise = (proposer: NodeId, n: number, acceptor = 'a1'): Instruction[] => [
+export const expectPromise = (proposer: NodeId, n: number, acceptor = 'a1'): Script => [
   says(proposer, acceptor, prepare(n)),
-  script.expect(
-    script.sends(acceptor, proposer, { type: 'promise', n }),
+  expect(
+    sends(acceptor, proposer, { type: 'promise', n }),
     reaction,
     `${acceptor} was asked to promise ${n}, and had seen no number that high, but did not promise it to ${proposer}.`,
   ),
@@ -74,12 +71,12 @@ export const expectAcceptance = (
   value: string,
   told: readonly NodeId[],
   acceptor = 'a1',
-): Instruction[] => [
+): Script => [
   says(proposer, acceptor, accept(n, value)),
-  ...told.map((to) => {
+  told.map((to) => {
     const asked = `${acceptor} has promised no number greater than ${n}. When asked to accept proposal ${n} (${value})`;
-    return script.expect(
-      script.sends(acceptor, to, { type: 'accepted', n, value }),
+    return expect(
+      sends(acceptor, to, { type: 'accepted', n, value }),
       reaction,
       `${asked}, it did not tell ${to} that it had accepted.`,
     );

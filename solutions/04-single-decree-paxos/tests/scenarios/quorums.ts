@@ -2,17 +2,18 @@
  * Lab 04, habits that are safe or not depending on the other agents: sharing numbers, and taking half of the acceptors
  * for a quorum. Each violates a convention. Only the student's own agents together can show that it is unsafe.
  */
-import { script, type Test, testsOf, typed, withReference } from '#course';
+
+import { type Test, testsOf, typed, withReference } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 
-const { whereMessage } = typed<paxos.PaxosTypes>();
 const { calm, DELTA, eventually, propose, says } = paxos;
-const { ask, crash, assume, hold, never, restart, sends, wait } = script;
+const { ask, assume, crash, cut, heal, hold, never, reboot, sends, sendsMatching, wait } =
+  typed<paxos.PaxosTypes>().script;
 
 /** Twelve proposers. The scripted ones are in the middle, since numbers tend to collide between the first and last. */
 const proposers = ['p1', 'p2', 'p3', 'p4', 'p5', 'p6', 's7', 's8', 'p9', 'p10', 'p11', 'p12'];
 const judged = proposers.filter(paxos.isProposer);
-const allPropose = [...judged.map((node) => ask(node, propose(node))), wait(32 * DELTA)];
+const allPropose = [judged.map((node) => ask(node, propose(node))), wait(32 * DELTA)];
 
 const { learner: _, ...withoutLearner } = paxos.protocol.roles;
 
@@ -27,14 +28,13 @@ const twoHalves = (id: string, count: number) => {
     ownRule: paxos.learnedWasChosen,
     world: calm({ acceptors, proposers: 2, learners: 2 }, 600),
     script: [
-      hold({ from: left, to: right }),
-      hold({ from: right, to: left }),
+      cut({ from: left, to: right }),
+      cut({ from: right, to: left }),
       ask('p1', propose('x')),
       ask('p2', propose('y')),
       wait(100 * DELTA),
       crash('p2'), // so that no backoff is needed
-      script.discard({}),
-      script.releaseAll,
+      heal(),
     ],
   });
 };
@@ -47,12 +47,12 @@ export const quorumScenarios: readonly Test[] = [
     ownRule: paxos.interoperable,
     world: calm({ acceptors: 4, proposers: 3 }, 50),
     script: [
-      ...['a3', 'a4'].map(crash),
+      ['a3', 'a4'].map(crash),
       ask('p3', propose('x')),
       assume(paxos.prepares('p3', 4), 40 * DELTA, 'p3 was asked to propose x, but sent no prepare.'),
       never(
         // Number 1 needs no promises. The third proposer is unlikely to own it.
-        script.sendsMatching({ type: 'accept', where: whereMessage(({ n }) => n !== 1) }),
+        sendsMatching({ type: 'accept', where: ({ n }) => n !== 1 }),
         6 * DELTA,
         'p3 sent its proposal, but only two of four acceptors are up, which is not a majority.',
       ),
@@ -94,10 +94,10 @@ export const quorumScenarios: readonly Test[] = [
     }),
     script: [
       hold({ type: 'promise' }),
-      ...['s7', 's8'].flatMap((node) => [says(node, 'a1', paxos.prepare(100)), wait(paxos.reaction)]),
-      ...allPropose,
-      ...judged.flatMap((node) => [crash(node), restart(node)]),
-      ...allPropose,
+      ['s7', 's8'].map((node) => [says(node, 'a1', paxos.prepare(100)), wait(paxos.reaction)]),
+      allPropose,
+      judged.map((node) => [reboot(node)]),
+      allPropose,
     ],
   }),
 ];

@@ -2,6 +2,7 @@
  * The roles. Acceptors are named a1, a2, …, proposers p1, … and learners l1, …. The scripted proposers s1, … belong to
  * the test, and no rule judges them. All parts share one protocol, because all agents talk to each other.
  */
+
 import {
   type Facts,
   type NodeId,
@@ -14,7 +15,7 @@ import {
   testsOf,
   withReference,
 } from '#course';
-import * as messages from '../../messages.ts';
+import * as messages from '../messages.ts';
 import { refuses, skipsPromise } from './liberties.ts';
 
 const scripted = roleOf('Scripted', { isPlayed: true, request: messages.ScriptedRequest });

@@ -1,11 +1,12 @@
 /** Lab 04, the simplest situations for those duties in `lab.json` that no other scenario tests in isolation. */
-import { type Instruction, script, type Test } from '#course';
+
+import { type Script, script, type Test } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 
 const { calm, eventually, propose, says } = paxos;
-const { ask, crash, expect, assume, restart, sends } = script;
+const { ask, assume, crash, end, expect, heal, hold, reboot, restart, sends, sendsMatching } = script;
 
-const promises = (n: number): Instruction[] => [
+const promises = (n: number): Script => [
   says('s1', 'a1', paxos.prepare(n)),
   expect(
     sends('a1', 's1', { type: 'promise' }),
@@ -23,7 +24,7 @@ export const dutyScenarios: readonly Test[] = [
     properties: [],
     ownRule: paxos.acceptorAnswers,
     world: calm({ acceptors: 1, scripted: 1 }, 900),
-    script: [...promises(2), crash('a1'), restart('a1'), ...promises(5)],
+    script: [promises(2), reboot('a1'), promises(5)],
   }),
 
   paxos.partB.scenario({
@@ -33,12 +34,11 @@ export const dutyScenarios: readonly Test[] = [
     ownRule: paxos.chosenInTheEnd,
     world: calm({ proposers: 1 }, 900),
     script: [
-      script.hold({ from: 'p1' }),
+      hold({ from: 'p1' }),
       ask('p1', propose('x')),
-      assume(script.sendsMatching({ from: 'p1' }), eventually, 'p1 was asked to propose x, but sent nothing.'),
+      assume(sendsMatching({ from: 'p1' }), eventually, 'p1 was asked to propose x, but sent nothing.'),
       crash('p1'),
-      script.discard({}),
-      script.releaseAll,
+      heal(),
       restart('p1'),
       ask('p1', propose('x')),
       expect(
@@ -46,7 +46,7 @@ export const dutyScenarios: readonly Test[] = [
         eventually,
         'p1 restarted and was asked to propose x, but no acceptor ever accepted it.',
       ),
-      { kind: 'end' },
+      end(),
     ],
   }),
 
@@ -65,7 +65,7 @@ export const dutyScenarios: readonly Test[] = [
         eventually,
         'p2 was asked to propose x. Three of five acceptors are up, but none of them ever accepted it.',
       ),
-      { kind: 'end' },
+      end(),
     ],
   }),
 
@@ -76,7 +76,7 @@ export const dutyScenarios: readonly Test[] = [
     ownRule: paxos.learnedInTheEnd,
     world: oneLearner,
     script: [
-      ...['a1', 'a2', 'a3'].map((node) => says(node, 'l1', paxos.accepted(3, 'x'))),
+      ['a1', 'a2', 'a3'].map((node) => says(node, 'l1', paxos.accepted(3, 'x'))),
       expect(paxos.learns('l1'), eventually, 'All acceptors told l1 of proposal 3 (x), but it never learned x.'),
     ],
   }),

@@ -1,9 +1,10 @@
 /** Lab 04 C, hand-written schedules in which learners ask the student's proposer what was chosen. */
-import { type Instruction, script, type Test, testsOf, unscored } from '#course';
+
+import { filters, type Instruction, script, type Test, testsOf, unscored } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 
 const { calm, DELTA, eventually, learns, persuades, propose, says, soon } = paxos;
-const { ask, crash, discard, expect, assume, hold, release, releaseAll, restart, sends, wait } = script;
+const { ask, assume, crash, discard, expect, heal, hold, may, reboot, release, restart, sends, wait } = script;
 /** Here the proposer is the student's, and the learner is not. */
 const asked = paxos.partCAsked.scenario;
 
@@ -30,9 +31,9 @@ const askedByCrowd = (lost: 'prepare' | 'accept'): Test =>
     script: [
       hold({ type: lost }),
       ask('p1', propose('x')),
-      ...[...crowd, ...crowd, ...crowd].flatMap((learner) => [wait(DELTA), says(learner, 'p1', query)]),
+      [...crowd, ...crowd, ...crowd].map((learner) => [wait(DELTA), says(learner, 'p1', query)]),
       discard({ type: lost }),
-      releaseAll,
+      heal('late'),
       assume(persuades('p1', 'x', 1), eventually, 'Messages get through again, but a1 never accepted x.'),
     ],
   });
@@ -54,18 +55,18 @@ export const askedScenarios: readonly Test[] = [
       hold({ to: 'a5', type: 'accept' }),
       hold({ from: 'a2', to: 'p1', type: 'accepted' }),
       ask('p1', propose('x')),
-      ...['a1', 'a2'].map((a) => accepts(a, 'first')),
+      ['a1', 'a2'].map((a) => accepts(a, 'first')),
       crash('a1'),
       crash('a2'),
       assume(paxos.prepares('p1', 5), 100 * DELTA, "Only a1 answered p1's accepts, but p1 made no second attempt."),
       restart('a3'),
       restart('a4'),
-      ...['a3', 'a4'].map((a) => accepts(a, 'second')),
+      ['a3', 'a4'].map((a) => accepts(a, 'second')),
       says('l1', 'p1', query),
       wait(DELTA),
       release({ from: 'a2' }),
       wait(1),
-      releaseAll,
+      heal('late'),
       assume(
         sends('p1', 'l1', { type: 'learned', value: 'x' }),
         100 * DELTA,
@@ -84,13 +85,13 @@ export const askedScenarios: readonly Test[] = [
     world: calm({ proposers: 1, scripted: 1, learners: 1 }, 500),
     script: [
       hold({ to: 'l1', type: 'accepted' }),
-      ...paxos.proposesTo('a1', 1, 'x'),
-      ...paxos.proposesTo('a2', 1, 'x'),
-      ...['a1', 'a2'].map((a) =>
+      paxos.proposesTo('a1', 1, 'x'),
+      paxos.proposesTo('a2', 1, 'x'),
+      ['a1', 'a2'].map((a) =>
         assume(sends(a, 'l1', { type: 'accepted' }), 5 * DELTA, `${a} did not accept proposal 1 (x).`),
       ),
       discard({ to: 'l1' }),
-      releaseAll,
+      heal('late'),
       expect(
         learns('l1', 'x'),
         eventually,
@@ -133,15 +134,14 @@ export const askedScenarios: readonly Test[] = [
       ask('p1', paxos.lead),
       wait(5 * DELTA),
       says('l1', 'p1', query),
-      script.may(paxos.prepares('p1'), soon),
+      may(paxos.prepares('p1'), soon),
       ask('p1', propose('x')),
-      script.may(persuades('p1', 'x'), 10 * DELTA),
-      crash('p1'),
-      restart('p1'),
+      may(persuades('p1', 'x'), 10 * DELTA),
+      reboot('p1'),
       ask('p1', propose('y')),
-      script.may(paxos.prepares('p1'), 5 * DELTA),
+      may(paxos.prepares('p1'), 5 * DELTA),
       ask('p2', propose('z')), // so that there are two numbers in every design
-      script.may(paxos.prepares('p2'), 5 * DELTA),
+      may(paxos.prepares('p2'), 5 * DELTA),
     ],
   }),
 
@@ -153,12 +153,12 @@ export const askedScenarios: readonly Test[] = [
     world: calm({ proposers: 1, scripted: 1, learners: 1, alsoScripted: 'learners' }, 500, {
       network: {
         delay: DELTA / 2,
-        filters: ['prepare', 'accept'].map((type) => ({ ...paxos.lose(type), from: 'p1' })),
+        filters: ['prepare', 'accept'].map((type) => filters.drop({ type, nth: 1, from: 'p1' })),
       },
     }),
     script: [
       crash('a3'),
-      ...paxos.proposesTo('a1', 7, 'x'), // most designs are refused once, too
+      paxos.proposesTo('a1', 7, 'x'), // most designs are refused once, too
       assume(sends('a1', 's1', { type: 'accepted' }), soon, 'a1 did not accept proposal 7 (x).'),
       says('l1', 'p1', query),
       expect(
@@ -202,8 +202,8 @@ export const askedScenarios: readonly Test[] = [
     script: [
       crash('a4'),
       crash('a5'),
-      ...['a1', 'a2'].flatMap((a) => [
-        ...paxos.proposesTo(a, 1, 'x'),
+      ['a1', 'a2'].map((a) => [
+        paxos.proposesTo(a, 1, 'x'),
         assume(sends(a, 's1', { type: 'accepted' }), 5 * DELTA, `${a} did not accept proposal 1 (x).`),
       ]),
       says('l1', 'p1', query),
@@ -225,9 +225,9 @@ export const askedScenarios: readonly Test[] = [
     world: calm({ proposers: 1, scripted: 1, learners: 1, alsoScripted: 'learners' }, 500),
     script: [
       crash('a3'),
-      ...paxos.proposesTo('a1', 1, 'x'),
-      ...paxos.proposesTo('a2', 2, 'x'),
-      ...['a1', 'a2'].map((a) => assume(sends(a, 's1', { type: 'accepted' }), soon, `${a} did not accept x.`)),
+      paxos.proposesTo('a1', 1, 'x'),
+      paxos.proposesTo('a2', 2, 'x'),
+      ['a1', 'a2'].map((a) => assume(sends(a, 's1', { type: 'accepted' }), soon, `${a} did not accept x.`)),
       says('l1', 'p1', query),
       assume(
         sends('p1', 'l1', { type: 'learned', value: 'x' }),

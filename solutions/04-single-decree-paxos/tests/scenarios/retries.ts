@@ -1,10 +1,11 @@
 /** Lab 04 B: a proposer keeps trying, however often its attempts fail. s1 is a scripted proposer. */
-import { script, type Test } from '#course';
+
+import { filters, script, type Test, times } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 
 const { calm, DELTA, persuades, prepare, prepares, propose, says } = paxos;
 const { scenario } = paxos.partB;
-const { ask, crash, expect, assume, hold, restart, wait } = script;
+const { ask, assume, crash, expect, hold, restart, wait } = script;
 
 /** s1 is ahead by this much each time. */
 const AHEAD = 1_000_000;
@@ -28,7 +29,7 @@ const refusedAgain = (delta: number) =>
     properties: [],
     ownRule: paxos.nextAttempt,
     world: calm({ acceptors: 1, proposers: 1, scripted: 1, delta }, 500, {
-      network: { delay: delta / 2, filters: [{ from: 's1', then: { kind: 'deliver', delay: delta / 100 } }] },
+      network: { delay: delta / 2, filters: [filters.delay({ from: 's1' }, delta / 100)] },
     }),
     script: [
       hold({ from: 'a1', to: 'p1', type: 'promise' }),
@@ -36,7 +37,7 @@ const refusedAgain = (delta: number) =>
       wait(delta),
       ask('p1', propose('x')),
       assume(prepares('p1', 1), 5 * delta, 'p1 was asked to propose x, but sent no prepare.'),
-      ...Array.from({ length: 10 }, (_, i) => [
+      times(10, (i) => [
         says('s1', 'a1', prepare((i + 2) * AHEAD)),
         expect(
           prepares('p1', 1),
@@ -44,7 +45,7 @@ const refusedAgain = (delta: number) =>
           'p1 has a value, and no promise has reached it, but it sent no further prepare for ' +
             `${paxos.deltas(30, delta)}.`,
         ),
-      ]).flat(),
+      ]),
     ],
   });
 
@@ -58,15 +59,15 @@ export const retryScenarios: readonly Test[] = [
     world: calm({ acceptors: 1, proposers: 5 }, 500),
     script: [
       crash('a1'),
-      ...proposers.map((proposer) => ask(proposer, propose('x'))),
-      ...Array.from({ length: 10 }, () =>
+      proposers.map((proposer) => ask(proposer, propose('x'))),
+      times(10, () =>
         expect(
           prepares('p5', 1),
           30 * DELTA + 1,
           `a1, the only acceptor, is down. p5 has a value to propose, but sent no prepare for ${paxos.deltas(30)}.`,
         ),
       ),
-      ...proposers.slice(0, 4).map(crash),
+      proposers.slice(0, 4).map(crash),
       restart('a1'),
       assume(persuades('p5', 'x', 1), 35 * DELTA, 'a1 restarted, but never accepted x.'),
     ],

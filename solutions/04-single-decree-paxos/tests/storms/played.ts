@@ -2,6 +2,7 @@
  * Lab 04, the agents that a test plays against one judged agent. They obey Paxos, so whatever they send could occur in
  * a real run, but the draw decides who hears what.
  */
+
 import { type Draw, type Mixture, type NodeId, type NodePlan, within } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 
@@ -15,7 +16,7 @@ export function companyWith(draw: Draw, has: Mixture, least?: Parameters<typeof 
 }
 
 /** The id of a played proposer. */
-export const played = (proposer: NodeId): NodeId => `s${proposer.slice(1)}`;
+export const playedId = (proposer: NodeId): NodeId => `s${proposer.slice(1)}`;
 
 /** The agents of a world, with the role that `roleOf` gives to each id. */
 export const cast = (who: paxos.Company, roleOf: (id: NodeId) => string): NodePlan[] =>
@@ -43,11 +44,11 @@ export function leap(draw: Draw, n: number, margin: number, ...key: Key): number
 /** Increasing proposal numbers from all over the domain. */
 export function ascending(draw: Draw, count: number): number[] {
   const leaps = draw.pick([0, 2, 8], 'leaps');
-  const stepMax = draw.pick([1, 3, 12], 'step');
+  const gapMax = draw.pick([1, 3, 12], 'step');
   let n = within(draw, { from: 1, to: 9 }, 'first number');
   const numbers = Array.from({ length: count }, (_, i) => {
-    if (i > 0 && draw.chance('leaps', i) < leaps / count) n = leap(draw, n, 2 * stepMax, i);
-    if (i > 0) n += draw.integer(1, stepMax, 'step', i);
+    if (i > 0 && draw.chance('leaps', i) < leaps / count) n = leap(draw, n, 2 * gapMax, i);
+    if (i > 0) n += draw.integer(1, gapMax, 'step', i);
     return n;
   });
   const shift =
@@ -64,7 +65,7 @@ export interface PlayedAcceptor {
 }
 
 export const playedAcceptors = (draw: Draw, ids: readonly NodeId[]): PlayedAcceptor[] =>
-  ids.map((id, place) => ({ id, raises: draw.chance('raises', place) < 0.7, promised: 0, accepted: null }));
+  ids.map((id, index) => ({ id, raises: draw.chance('raises', index) < 0.7, promised: 0, accepted: null }));
 
 /** Phase 2(b), for a proposal that the acceptor has not promised to refuse. */
 export function takes(acceptor: PlayedAcceptor, { n, value }: paxos.Proposal): void {

@@ -1,10 +1,11 @@
 /** Lab 04 A, hand-written schedules. The proposers and learners are scripted, so no other part is needed. */
+
 import { script, type Test } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 
 const { accept, expectAcceptance, expectPromise, prepare, says, soon } = paxos;
 const { scenario } = paxos.partA;
-const { crash, restart, wait } = script;
+const { crashInside, never, reboot, restart, sends, wait } = script;
 
 /** A value that a program might split when it reads it back from storage. */
 const wine = 'red wine, dry';
@@ -19,11 +20,11 @@ export const acceptorScenarios: readonly Test[] = [
     ownRule: paxos.acceptorAnswers,
     world: paxos.calm(cast, 200),
     script: [
-      ...expectPromise('s1', 3),
-      ...expectAcceptance('s1', 3, 'x', ['s1']),
-      ...expectPromise('s2', 6),
-      ...expectAcceptance('s2', 6, 'y', ['l2']),
-      ...expectPromise('s1', 9),
+      expectPromise('s1', 3),
+      expectAcceptance('s1', 3, 'x', ['s1']),
+      expectPromise('s2', 6),
+      expectAcceptance('s2', 6, 'y', ['l2']),
+      expectPromise('s1', 9),
     ],
   }),
 
@@ -35,12 +36,12 @@ export const acceptorScenarios: readonly Test[] = [
     ownRule: paxos.acceptorAnswers,
     world: paxos.calm(cast, 200),
     script: [
-      ...expectPromise('s2', 7),
+      expectPromise('s2', 7),
       says('s1', 'a1', prepare(4)),
       wait(soon),
       says('s1', 'a1', accept(4, 'x')),
       wait(soon),
-      ...expectAcceptance('s2', 7, 'y', ['s2']),
+      expectAcceptance('s2', 7, 'y', ['s2']),
     ],
   }),
 
@@ -51,10 +52,10 @@ export const acceptorScenarios: readonly Test[] = [
     ownRule: paxos.acceptorConventions,
     world: paxos.calm({ ...cast, distinguishedLearner: true }, 200),
     script: [
-      ...expectPromise('s1', 2),
-      ...expectAcceptance('s1', 2, 'x', ['l1', 's1']),
-      script.never(
-        script.sends('a1', 'l2', { type: 'accepted' }),
+      expectPromise('s1', 2),
+      expectAcceptance('s1', 2, 'x', ['l1', 's1']),
+      never(
+        sends('a1', 'l2', { type: 'accepted' }),
         soon,
         'a1 told l2 that it accepted proposal 2 (x), but that is the job of the distinguished learner, l1.',
       ),
@@ -68,19 +69,16 @@ export const acceptorScenarios: readonly Test[] = [
     ownRule: paxos.acceptorAnswers,
     world: paxos.calm(cast, 200),
     script: [
-      ...expectPromise('s1', 4),
-      crash('a1'),
-      restart('a1'),
+      expectPromise('s1', 4),
+      reboot('a1'),
       says('s2', 'a1', accept(3, 'x')),
       wait(soon),
-      ...expectAcceptance('s1', 4, wine, ['l1']),
-      crash('a1'),
-      restart('a1'),
-      ...expectPromise('s2', 10),
-      ...expectAcceptance('s2', 10, wine, ['s2']), // the same value, and a number that sorts lower as a string
-      crash('a1'),
-      restart('a1'),
-      ...expectPromise('s1', 11),
+      expectAcceptance('s1', 4, wine, ['l1']),
+      reboot('a1'),
+      expectPromise('s2', 10),
+      expectAcceptance('s2', 10, wine, ['s2']), // the same value, and a number that sorts lower as a string
+      reboot('a1'),
+      expectPromise('s1', 11),
     ],
   }),
 
@@ -91,14 +89,14 @@ export const acceptorScenarios: readonly Test[] = [
     ownRule: paxos.acceptorAnswers,
     world: paxos.calm(cast, 200),
     script: [
-      ...paxos.crashesWhileRestarting('a1'),
-      ...expectPromise('s1', 2),
-      ...paxos.crashesWhileRestarting('a1'),
+      paxos.crashesWhileRestarting('a1'),
+      expectPromise('s1', 2),
+      paxos.crashesWhileRestarting('a1'),
       says('s2', 'a1', accept(1, 'x')),
       wait(soon),
-      ...expectAcceptance('s1', 2, 'y', ['l1']),
-      ...paxos.crashesWhileRestarting('a1'),
-      ...expectPromise('s2', 3),
+      expectAcceptance('s1', 2, 'y', ['l1']),
+      paxos.crashesWhileRestarting('a1'),
+      expectPromise('s2', 3),
     ],
   }),
 
@@ -109,15 +107,14 @@ export const acceptorScenarios: readonly Test[] = [
     ownRule: paxos.acceptorAnswers,
     world: paxos.calm(cast, 200),
     script: [
-      ...expectPromise('s1', 3),
-      ...expectAcceptance('s1', 3, 'x', ['s1']),
-      ...expectPromise('s2', 2 ** 32),
-      ...expectPromise('s1', 2 ** 32 + 1),
-      crash('a1'),
-      restart('a1'),
+      expectPromise('s1', 3),
+      expectAcceptance('s1', 3, 'x', ['s1']),
+      expectPromise('s2', 2 ** 32),
+      expectPromise('s1', 2 ** 32 + 1),
+      reboot('a1'),
       says('s2', 'a1', accept(8, 'y')),
       wait(soon),
-      ...expectPromise('s2', paxos.promises.numbers.to),
+      expectPromise('s2', paxos.promises.numbers.to),
     ],
   }),
 
@@ -131,13 +128,13 @@ export const acceptorScenarios: readonly Test[] = [
     properties: [paxos.survivesCrashes],
     ownRule: paxos.acceptorConventions,
     world: paxos.calm(cast, 300),
-    script: [1, 2, 3].flatMap((keep) => [
-      ...expectPromise('s1', keep),
-      { kind: 'crash-inside', node: 'a1', keep },
+    script: [1, 2, 3].map((keep) => [
+      expectPromise('s1', keep),
+      crashInside('a1', keep),
       says('s1', 'a1', accept(keep, 'x')),
       wait(soon),
       restart('a1'),
-      ...expectAcceptance('s1', keep, 'x', ['l1', 'l2', 's1']),
+      expectAcceptance('s1', keep, 'x', ['l1', 'l2', 's1']),
     ]),
   }),
 ];
