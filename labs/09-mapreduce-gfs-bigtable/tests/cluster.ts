@@ -1,12 +1,12 @@
 /** How `lockstep cluster` runs this lab as real processes. */
 import { allow, type BatchJob, type Deployment, type OptionRanges, times } from '#course';
 import type { CoordinatorOutput, FileChange, WorkerOutput } from '../messages.ts';
+import { type Job, partA, partB } from './protocol.ts';
 import { applyChange, type Files, isChange, pairsIn } from './rules/files.ts';
-import { gfsNodes, gfsOptions } from './rules/gfs-worlds.ts';
-import { jobNodes, jobOptions } from './rules/job-worlds.ts';
-import { execute, wordsOf } from './rules/jobs.ts';
-import { type Job, partA, partB } from './rules/protocols.ts';
 import { promises } from './worlds/domain.ts';
+import { gfsNodes, gfsOptions } from './worlds/gfs.ts';
+import { execute, wordsOf } from './worlds/jobs.ts';
+import { jobNodes, jobOptions } from './worlds/mapreduce.ts';
 
 const MAPS = 12;
 const REDUCES = 4;

@@ -12,9 +12,9 @@ import {
   toMicros,
 } from '#course';
 import type { Entry, FileRecord, Manifest } from '../messages.ts';
+import type { GfsTypes, JobTypes, TabletTypes } from './protocol.ts';
 import { applyChange, type Files, isChange } from './rules/files.ts';
-import type { GfsTypes, JobTypes, TabletTypes } from './rules/protocols.ts';
-import { showRecord, showRow } from './rules/words.ts';
+import { showRecord, showRow } from './rules/names.ts';
 
 // How many periods, offsets and entries fit.
 const PERIODS = 14;

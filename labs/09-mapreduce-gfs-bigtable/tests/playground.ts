@@ -1,7 +1,7 @@
 /** What `lockstep play 09` offers. */
 import { type Challenge, type Playground, type PlaygroundWorld, type RequestButton, typed, Violation } from '#course';
 import * as lab from './index.ts';
-import type { Operation } from './rules/tablet-clients.ts';
+import type { Operation } from './worlds/tablet-clients.ts';
 
 const { PERIOD, append, get, put, remove, requestOf } = lab;
 

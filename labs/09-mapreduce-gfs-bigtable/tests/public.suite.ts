@@ -1,7 +1,7 @@
 /** Lab 09's public tests: for each part, short scenarios, a model check and a storm. */
 import { type Json, script, type Test, times, typed, unscored } from '#course';
-import { backups } from './backups.ts';
 import * as lab from './index.ts';
+import { backups } from './scenarios/backups.ts';
 
 const { ask, crash, expect, assume, output, restart, wait } = script;
 const { PERIOD, append, appends, compact, get, put, reads, reboot, remove, split, partA, partB, partC, partD } = lab;

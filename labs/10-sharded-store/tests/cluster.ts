@@ -2,9 +2,9 @@
 import { type Deployment, type Protocol, record, roleOf, type ShardedStore, Type } from '#course';
 import { timingRanges } from '../../05-raft-election/tests/cluster.ts';
 import type { GroupStatus } from '../messages.ts';
-import { MEMBERS_MAX, membersOf, raftOptions, storeOptions } from './rules/nodes.ts';
-import { client, MemberStatus, message } from './rules/protocols.ts';
+import { client, MemberStatus, message } from './protocol.ts';
 import { strictlySerializable } from './rules/safety.ts';
+import { MEMBERS_MAX, membersOf, raftOptions, storeOptions } from './worlds/nodes.ts';
 
 type Status = GroupStatus & { readonly role: string; readonly term: number };
 

@@ -1,14 +1,15 @@
 /** Lab 10's rules and worlds, for its tests, its playground and its chapter's figures. */
-export * from './rules/disturbed.ts';
-export { idsIn } from './rules/evidence.ts';
-export * from './rules/models.ts';
+
+export { idsIn } from './causes/run.ts';
+export * from './protocol.ts';
 export * from './rules/moves.ts';
-export * from './rules/nodes.ts';
 export * from './rules/progress.ts';
-export * from './rules/protocols.ts';
-export * from './rules/requests.ts';
 export * from './rules/safety.ts';
-export * from './rules/scenarios.ts';
-export * from './rules/storms.ts';
-export * from './rules/workload.ts';
+export * from './worlds/disturbed.ts';
 export * from './worlds/domain.ts';
+export * from './worlds/models.ts';
+export * from './worlds/nodes.ts';
+export * from './worlds/requests.ts';
+export * from './worlds/scenarios.ts';
+export * from './worlds/storms.ts';
+export * from './worlds/workload.ts';

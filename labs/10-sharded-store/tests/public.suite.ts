@@ -1,7 +1,7 @@
 /** Lab 10's public tests: for each part, short scenarios, model checks and a storm. */
 import type { Test } from '#course';
-import { costs } from './costs.ts';
 import * as lab from './index.ts';
+import { costs } from './scenarios/costs.ts';
 
 const { append, get, move, remove, storeModel, storeScenario, storeStorm, transaction } = lab;
 

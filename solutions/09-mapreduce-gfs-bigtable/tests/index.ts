@@ -1,14 +1,20 @@
 /** Lab 09's hidden tests: more seeds of the public storms, storms with another focus, and rare situations. */
 import { pinned, type Test } from '#course';
 import * as lab from '#lab/09-mapreduce-gfs-bigtable';
-import { disturbedAppends, waitingOperations } from './disturbed.ts';
-import { handOvers, interruptedRepairs } from './hand-overs.ts';
-import { leaseScenarios } from './leases.ts';
-import { reExecutions, repeatedCrashes } from './re-executions.ts';
-import { firstCompactions, interruptedReplays, interruptedSplits, recoveries, splitRecoveries } from './recoveries.ts';
-import { scenarios } from './scenarios.ts';
-import { specialCases } from './special-cases.ts';
-import { takeoverScenarios } from './takeovers.ts';
+import { scenarios } from './scenarios/chunks.ts';
+import { leaseScenarios } from './scenarios/leases.ts';
+import { specialCases } from './scenarios/tablets.ts';
+import { takeoverScenarios } from './scenarios/takeovers.ts';
+import { disturbedAppends, waitingOperations } from './storms/disturbed-appends.ts';
+import { handOvers, interruptedRepairs } from './storms/hand-overs.ts';
+import { reExecutions, repeatedCrashes } from './storms/re-executions.ts';
+import {
+  firstCompactions,
+  interruptedReplays,
+  interruptedSplits,
+  recoveries,
+  splitRecoveries,
+} from './storms/recoveries.ts';
 
 const shuffles = lab.jobStorm('shuffles', 'shuffles', 80);
 const largeJobs = lab.jobStorm('large-jobs', 'large', 30);

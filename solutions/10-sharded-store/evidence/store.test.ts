@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import { gradingOf } from '#dev/edited-solution';
 import { loadVariants, readProgram } from '#grading';
-import { append, move, transaction } from '../../../labs/10-sharded-store/tests/rules/requests.ts';
 import { whoWaits } from '../../../labs/10-sharded-store/tests/rules/waits.ts';
+import { append, move, transaction } from '../../../labs/10-sharded-store/tests/worlds/requests.ts';
 
 const RAFT = '06-raft-replication';
 const { programOf, reportOf } = gradingOf('10-sharded-store');

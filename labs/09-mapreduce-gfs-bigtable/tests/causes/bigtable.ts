@@ -1,8 +1,8 @@
 /** What a failing run of parts C and D shows about its cause. */
 import { type FailingRun, mentions, type RanHandler, showName, showValue } from '#course';
 import type { Entry, Manifest, TabletOptions, TabletRequest } from '../../messages.ts';
-import type { TabletTypes } from '../rules/protocols.ts';
-import { showOperation, showRow } from '../rules/words.ts';
+import type { TabletTypes } from '../protocol.ts';
+import { showOperation, showRow } from '../rules/names.ts';
 import { answeredCall, bootUntil, lately, outputs, received, repetition, senderOf, sent } from './run.ts';
 
 type Run = FailingRun<TabletTypes>;

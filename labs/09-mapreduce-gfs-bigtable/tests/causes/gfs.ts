@@ -1,8 +1,8 @@
 /** What a failing run of part B shows about its cause. */
 import type { FailingRun, NodeId, RanHandler } from '#course';
 import type { GfsMessage, GfsOptions, Of, Replica } from '../../messages.ts';
-import type { Acknowledged, GfsTypes } from '../rules/protocols.ts';
-import { showRecord } from '../rules/words.ts';
+import type { Acknowledged, GfsTypes } from '../protocol.ts';
+import { showRecord } from '../rules/names.ts';
 import {
   bootUntil,
   crashesOf,

@@ -1,7 +1,7 @@
 /** What a failing run of part A shows about its cause. */
 import { type FailingRun, mentions, type NodeId, type RanHandler, showName, showValue, times } from '#course';
 import type { Pair, Task } from '../../messages.ts';
-import type { JobTypes } from '../rules/protocols.ts';
+import type { JobTypes } from '../protocol.ts';
 import {
   answeredCall,
   bootUntil,

@@ -17,9 +17,9 @@ import {
 } from '#course';
 import type { Entry, FileRecord, Pair, TabletOutput, TabletRequest } from '../../messages.ts';
 import * as why from '../causes/bigtable.ts';
+import type { TabletTypes } from '../protocol.ts';
 import { applyChange, type Files, isChange } from './files.ts';
-import type { TabletTypes } from './protocols.ts';
-import { showRow } from './words.ts';
+import { showRow } from './names.ts';
 
 const { cause, property } = typed<TabletTypes>();
 

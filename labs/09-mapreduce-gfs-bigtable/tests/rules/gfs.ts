@@ -18,8 +18,8 @@ import {
 } from '#course';
 import type { Replica } from '../../messages.ts';
 import * as why from '../causes/gfs.ts';
-import type { Acknowledged, GfsTypes } from './protocols.ts';
-import { showRecord } from './words.ts';
+import type { Acknowledged, GfsTypes } from '../protocol.ts';
+import { showRecord } from './names.ts';
 
 const { cause, property } = typed<GfsTypes>();
 

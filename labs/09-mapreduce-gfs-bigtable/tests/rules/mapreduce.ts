@@ -13,9 +13,9 @@ import {
 } from '#course';
 import type { Pair } from '../../messages.ts';
 import * as why from '../causes/mapreduce.ts';
+import type { JobTypes } from '../protocol.ts';
+import { mapSplit, wordsOf } from '../worlds/jobs.ts';
 import { applyChange, type Files, isChange, pairsIn } from './files.ts';
-import { mapSplit, wordsOf } from './jobs.ts';
-import type { JobTypes } from './protocols.ts';
 
 const { cause, property } = typed<JobTypes>();
 

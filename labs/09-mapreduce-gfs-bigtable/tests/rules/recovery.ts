@@ -1,9 +1,9 @@
 /** The rules of parts C and D about what recovery costs, and that it ends. */
 import { type NodeId, Overdue, optionsAt, type Ref, type Rule, typed, Violation } from '#course';
 import * as why from '../causes/bigtable.ts';
+import type { TabletTypes } from '../protocol.ts';
 import { applyChange, type Files, isChange } from './files.ts';
-import type { TabletTypes } from './protocols.ts';
-import { showOperation } from './words.ts';
+import { showOperation } from './names.ts';
 
 const { cause, property } = typed<TabletTypes>();
 

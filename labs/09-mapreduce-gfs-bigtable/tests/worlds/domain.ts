@@ -1,7 +1,7 @@
 /** What the specification promises about the worlds. Its table is generated from this, and the storms draw from it. */
 import { typed, type WorldPlan } from '#course';
 import type { GfsOptions, JobOptions, TabletOptions } from '../../messages.ts';
-import type { JobTypes } from '../rules/protocols.ts';
+import type { JobTypes } from '../protocol.ts';
 
 type Options = Partial<JobOptions & GfsOptions & TabletOptions>;
 type Types = Omit<JobTypes, 'options'> & { readonly options: Options };

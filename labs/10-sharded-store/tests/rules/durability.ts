@@ -3,8 +3,8 @@
  * deadlock, but its snapshots can: after a deadlock, they still contain the data.
  */
 import { type Facts, type Json, type NodeId, type Ref, showName, typed, Violation } from '#course';
-import type { Part, StoreTypes } from './protocols.ts';
-import { attemptIn, isSuccess, shardsIn } from './requests.ts';
+import type { Part, StoreTypes } from '../protocol.ts';
+import { attemptIn, isSuccess, shardsIn } from '../worlds/requests.ts';
 import {
   type Call,
   goalOf,

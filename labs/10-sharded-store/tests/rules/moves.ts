@@ -1,7 +1,7 @@
 /** The rules about what an operator sees of a move: where the shard is served, and who still stores it. */
 import { type Json, type NodeId, Overdue, own, type Ref, sharedOptions, typed, Violation } from '#course';
-import { freeingCauses, placementCauses } from './progress-causes.ts';
-import type { StoreTypes } from './protocols.ts';
+import { freeingCauses, placementCauses } from '../causes/progress.ts';
+import type { StoreTypes } from '../protocol.ts';
 
 const { property } = typed<StoreTypes>();
 

@@ -2,9 +2,9 @@
 import type { Facts, Fold, Micros, NodeId, Ref, Rule } from '#course';
 import { millisBetween, Overdue, sharedOptions, showName, typed, Violation } from '#course';
 import type { ClientRequest } from '../../messages.ts';
-import { earlyUnknownCauses, independenceCauses, needlessAbortCauses, stuckCauses } from './progress-causes.ts';
-import type { StoreTypes } from './protocols.ts';
-import { ATTEMPTS_MAX, attemptIn, isSuccess } from './requests.ts';
+import { earlyUnknownCauses, independenceCauses, needlessAbortCauses, stuckCauses } from '../causes/progress.ts';
+import type { StoreTypes } from '../protocol.ts';
+import { ATTEMPTS_MAX, attemptIn, isSuccess } from '../worlds/requests.ts';
 import { locksInTheWay, type Statuses, whoWaits } from './waits.ts';
 
 const { property } = typed<StoreTypes>();

@@ -11,9 +11,9 @@ import {
   Violation,
 } from '#course';
 import type { Answer, ClientRequest } from '../../messages.ts';
-import type { StoreTypes } from './protocols.ts';
-import { isSuccess, shardsIn } from './requests.ts';
-import { safetyCauses } from './safety-causes.ts';
+import { safetyCauses } from '../causes/safety.ts';
+import type { StoreTypes } from '../protocol.ts';
+import { isSuccess, shardsIn } from '../worlds/requests.ts';
 
 /** `at` counts requests and answers, because a model check has neither a clock nor refs. */
 type Moment = { readonly at: number; readonly ref: Ref };

@@ -1,7 +1,7 @@
 /** Says who waits for whom, from the statuses that the groups report. No verdict depends on it. */
 import { type NodeId, showName } from '#course';
 import type { ClientRequest, GroupStatus } from '../../messages.ts';
-import { attemptIn, keysOf, shardsIn } from './requests.ts';
+import { attemptIn, keysOf, shardsIn } from '../worlds/requests.ts';
 
 export type Statuses = { [node: NodeId]: GroupStatus | null };
 

@@ -1,7 +1,7 @@
 /** What the specification promises about the worlds. Its table is generated from this, and the storms draw from it. */
 import { typed, type WorldPlan } from '#course';
 import type { StoreOptions } from '../../messages.ts';
-import type { StoreTypes } from '../rules/protocols.ts';
+import type { StoreTypes } from '../protocol.ts';
 
 function range(what: string, from: number, to: number, of: (options: StoreOptions) => number, unit = '') {
   const seen = ({ nodes }: WorldPlan<StoreTypes>) => nodes.flatMap(({ options }) => (options ? of(options) : []));
