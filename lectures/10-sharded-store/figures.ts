@@ -1,10 +1,11 @@
 /** The figures of chapter 10: the lab's solution and known-wrong variants, in small scenarios. */
-import type { MessageFilter } from '#course';
-import { type Figure, figure } from '#figure';
+import { filters, type MessageFilter } from '#course';
+import { type Figure, figure, script } from '#figure';
 import * as lab from '#lab/10-sharded-store';
 import type { GroupStatus, Op } from '../../labs/10-sharded-store/messages.ts';
 
-const { append, get } = lab;
+const { reboot, wait } = script;
+const { MOMENT, PERIOD, append, get, waitForHops } = lab;
 
 const showOp = ({ type, key }: Op) => `${type} ${key}`;
 const showList = (list: readonly string[]) => `[${list.join(', ')}]`;
@@ -34,7 +35,7 @@ const state: NonNullable<Figure['state']> = ({ status }) => {
 };
 
 /** Shard a starts at g1, and b at g2. */
-function scenario(script: (script: lab.Script) => void, ...filters: MessageFilter[]) {
+function scenario(script: lab.StoreScript, ...filters: MessageFilter[]) {
   const test = lab.storeScenario('D', { id: 'figure', title: '', script, filters });
   return {
     lab: '10',
@@ -47,18 +48,16 @@ function scenario(script: (script: lab.Script) => void, ...filters: MessageFilte
   };
 }
 
-/** Loses the messages of this type that are sent before the first retry. */
-const lose = (type: string): MessageFilter => ({ type, window: [0, lab.PERIOD], then: { kind: 'drop' } });
+/** The messages of this type that are sent before the first retry. */
+const beforeRetry = (type: string) => ({ type, window: [0, PERIOD] }) as const;
 
 const operator = ['o1 receives', '… sends moved', '… receives installed'];
 
 export const retryAfterMove = figure({
-  ...scenario((s) => {
-    s.start('c1', append('a/x'));
-    s.waitForHops(3);
-    s.move('a', 'g2');
-    s.finish();
-  }, lose('result')),
+  ...scenario(
+    (store) => [store.start('c1', append('a/x')), waitForHops(3), store.move('a', 'g2'), store.finish()],
+    filters.drop(beforeRetry('result')),
+  ),
   variant: 'sessions-stay-behind',
   hide: operator,
   breaks: 'strictly-serializable',
@@ -66,48 +65,51 @@ export const retryAfterMove = figure({
 });
 
 export const fracturedRead = figure({
-  ...scenario((s) => {
-    s.start('c1', append('a/x'), append('b/x'));
-    s.waitForHops(2);
-    s.start('c2', get('b/x'), get('a/x'));
-    s.finish();
-  }),
+  ...scenario((store) => [
+    store.start('c1', append('a/x'), append('b/x')),
+    waitForHops(2),
+    store.start('c2', get('b/x'), get('a/x')),
+    store.finish(),
+  ]),
   variant: 'reads-ignore-locks',
   breaks: 'strictly-serializable',
   marks: ['g2 receives execute', 'g1 receives vote', 'g1 receives prepare', 'c2 receives result … [[],[v1]]'],
 });
 
 export const writeSkew = figure({
-  ...scenario((s) => {
-    s.start('c1', get('a/x'), append('b/x'));
-    s.waitForHops(1);
-    s.start('c2', get('b/x'), append('a/x'));
-    s.finish();
-  }),
+  ...scenario((store) => [
+    store.start('c1', get('a/x'), append('b/x')),
+    waitForHops(1),
+    store.start('c2', get('b/x'), append('a/x')),
+    store.finish(),
+  ]),
   variant: 'no-read-locks',
   breaks: 'strictly-serializable',
   marks: ['g1 receives execute', 'g2 receives execute', 'c1 receives result … [[],[]]', 'c2 receives result … [[],[]]'],
 });
 
 export const lostUpdate = figure({
-  ...scenario((s) => {
-    s.start('c1', get('a/x'), append('b/x'));
-    s.waitForHops(2);
-    s.start('c2', append('b/x'));
-    s.finish();
-  }),
+  ...scenario((store) => [
+    store.start('c1', get('a/x'), append('b/x')),
+    waitForHops(2),
+    store.start('c2', append('b/x')),
+    store.finish(),
+  ]),
   variant: 'one-phase-ignores-locks',
   breaks: 'strictly-serializable',
   marks: ['g2 receives prepare', 'g2 receives execute', 'c2 receives result … [[]]', 'c1 receives result … [[],[]]'],
 });
 
 export const staleRead = figure({
-  ...scenario((s) => {
-    s.move('a', 'g2');
-    s.commit('c1', append('a/x'));
-    s.waitForHops(1);
-    s.commit('c2', get('a/x'));
-  }, lose('installed')),
+  ...scenario(
+    (store) => [
+      store.move('a', 'g2'),
+      store.commit('c1', append('a/x')),
+      waitForHops(1),
+      store.commit('c2', get('a/x')),
+    ],
+    filters.drop(beforeRetry('installed')),
+  ),
   variant: 'reads-from-old-copy',
   hide: operator,
   breaks: 'strictly-serializable',
@@ -120,35 +122,39 @@ export const staleRead = figure({
 });
 
 export const coordinatorFailsOver = figure({
-  ...scenario((s) => {
-    s.start('c1', append('a/x'), append('b/x'));
-    s.finish();
-    s.restart('g1');
-    s.wait(2);
-  }, lose('commit')),
+  ...scenario(
+    (store) => [
+      store.start('c1', append('a/x'), append('b/x')),
+      store.finish(),
+      reboot('g1'),
+      wait(MOMENT),
+      wait(2 * PERIOD),
+    ],
+    filters.drop(beforeRetry('commit')),
+  ),
   marks: ['g2 receives prepare', 'g1 receives vote', 'g1 restarts', 'g2 receives commit … locks=[]'],
 });
 
 export const deadlock = figure({
-  ...scenario((s) => {
-    s.start('c1', append('a/x'), append('b/x'));
-    s.waitForHops(1);
-    s.start('c2', append('b/x'), append('a/x'));
-    s.wait(5);
-  }),
+  ...scenario((store) => [
+    store.start('c1', append('a/x'), append('b/x')),
+    waitForHops(1),
+    store.start('c2', append('b/x'), append('a/x')),
+    wait(5 * PERIOD),
+  ]),
   variant: 'waits-for-locks',
   marks: ['g1 receives execute', 'g2 receives execute', 'g2 receives prepare', 'g1 receives prepare'],
   never: ['… receives vote', '… receives result'],
 });
 
-function moveDuringCommit(s: lab.Script): void {
-  s.start('c1', append('a/x'), append('b/x'));
-  s.waitForHops(2);
-  s.startMove('b', 'g3');
-  s.finish();
-  s.wait(1);
-  s.commit('c1', get('a/x'), get('b/x'));
-}
+const moveDuringCommit: lab.StoreScript = (store) => [
+  store.start('c1', append('a/x'), append('b/x')),
+  waitForHops(2),
+  store.startMove('b', 'g3'),
+  store.finish(),
+  wait(PERIOD),
+  store.commit('c1', get('a/x'), get('b/x')),
+];
 
 export const lockStaysBehind = figure({
   ...scenario(moveDuringCommit),

@@ -4,6 +4,7 @@ import { checkLinearizable } from '../../engine/checkers/consistency/check.ts';
 import { drawingOf } from '../../engine/checkers/consistency/drawing.ts';
 import type { History, Operation } from '../../engine/checkers/consistency/history.ts';
 import { keyValue } from '../../engine/checkers/consistency/models.ts';
+import { describeConflict } from '../../engine/checkers/consistent.ts';
 import type { Cluster } from '../cluster.ts';
 import type { Gateway } from '../gateway/gateway-process.ts';
 import { type Input, machineTime, type Sessions } from '../gateway/sessions.ts';
@@ -116,5 +117,10 @@ function findingIn(history: History<Input>): Finding {
     const text = `${client} ${answer ? 'completes' : 'starts'} ${model.describe(input, answer?.output)}`;
     return { at: answer?.at ?? asked, text };
   });
-  return { kind: 'violated', because: result.because, facts, drawing: drawingOf(history, model, result) };
+  return {
+    kind: 'violated',
+    description: describeConflict(history, result),
+    facts,
+    drawing: drawingOf(history, model, result),
+  };
 }

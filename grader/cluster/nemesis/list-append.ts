@@ -89,7 +89,7 @@ export class ListAppendWorkload implements Workload {
     });
     facts.sort((a, b) => a.at - b.at);
     const firstAndLast = facts.filter((_, place) => place === 0 || place === facts.length - 1);
-    return { kind: 'violated', because: result.because, facts: firstAndLast, drawing: result.cycle };
+    return { kind: 'violated', description: result.description, facts: firstAndLast, drawing: result.cycle };
   }
 
   private async runClient(client: string, isOver: () => boolean): Promise<void> {

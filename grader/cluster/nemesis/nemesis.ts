@@ -3,6 +3,7 @@ import type { NodeId } from '#contract';
 import { type Circumstance, likelyCause } from '../../engine/checkers/likely-cause.ts';
 import type { Rule } from '../../engine/checkers/property.ts';
 import type { Drawing } from '../../engine/trace/violation.ts';
+import type { Described } from '../../engine/trace/violation-data.ts';
 import type { Counterexample } from '../../grading/judge/report.ts';
 import type { FaultSpan } from '../../views/reports/timeline.ts';
 import type { Cluster } from '../cluster.ts';
@@ -16,7 +17,7 @@ export type Finding =
   | { readonly kind: 'not-established'; readonly because: string }
   | {
       readonly kind: 'violated';
-      readonly because: string;
+      readonly description: Described;
       readonly facts: readonly { readonly at: number; readonly text: string }[];
       readonly drawing: Drawing | undefined;
     };
@@ -97,14 +98,9 @@ function judge(
 ): Pick<NemesisRun, 'verdict' | 'counterexample'> {
   if (result.kind === 'violated') {
     const facts = result.facts.map(({ at, text }, n) => ({ ref: n, event: n, atMicros: 1000 * Math.round(at), text }));
-    const cause = likelyCause(
-      causes,
-      undefined,
-      new Set(faults.flatMap(({ kind }) => circumstances[kind] ?? [])),
-      undefined,
-      result.because,
-    );
-    const about = { property: id, rule, source, cause, lecture: lecture ?? null, because: result.because };
+    const { kind, sentence } = result.description;
+    const cause = likelyCause(causes, kind, new Set(faults.flatMap((fault) => circumstances[fault.kind] ?? [])));
+    const about = { property: id, rule, source, cause, lecture: lecture ?? null, because: sentence };
     // The two types differ only in `readonly`.
     const drawing = result.drawing as Counterexample['drawing'];
     return { verdict: 'violated', counterexample: { ...blank, ...about, facts, ...(drawing && { drawing }) } };

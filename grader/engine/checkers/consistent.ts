@@ -6,7 +6,7 @@ import type { Json } from '#contract';
 import type { Ref } from '../trace/events.ts';
 import type { Facts } from '../trace/facts.ts';
 import { Violation } from '../trace/violation.ts';
-import { violationKind } from '../trace/violation-data.ts';
+import { type Described, violationKind } from '../trace/violation-data.ts';
 import { checkLinearizable, checkSequential } from './consistency/check.ts';
 import { drawingOf } from './consistency/drawing.ts';
 import {
@@ -66,6 +66,15 @@ export const conflictingOperations = violationKind(
   ({ first, second }: { readonly first: Operation<unknown>; readonly second: Operation<unknown> }) =>
     `No order explains the operations of both ${first.client} and ${second.client}.`,
 );
+
+/** The checker has worded it, from its proof. */
+export const describeConflict = (
+  history: History<unknown>,
+  { first, second, because }: Extract<CheckResult, { kind: 'illegal' }>,
+): Described => ({
+  ...conflictingOperations({ first: operationAt(history, first), second: operationAt(history, second) }),
+  sentence: because,
+});
 
 export const linearizable = <S, I>(definition: Operations<S, I> & Limits): Property<Recorded<I>> =>
   consistent(definition, (history) => checkLinearizable(history, definition.model, definition));
@@ -164,9 +173,7 @@ function violationOf(
   if (verdict.kind === 'not-established') return { kind: 'ran-out', because: verdict.because };
   // The times in this history are indices into `refs`.
   const [first, second] = momentsToCite(history, verdict).map((moment) => refs[moment] as Ref) as [Ref, Ref];
-  const operations = { first: operationAt(history, verdict.first), second: operationAt(history, verdict.second) };
-  // The checker has worded it, from its proof.
-  const description = { ...conflictingOperations(operations), sentence: verdict.because };
+  const description = describeConflict(history, verdict);
   const subject = { kind: 'output', in: second } as const;
   if (first <= second)
     return new Violation({ facts: [first, second], subject, drawing: drawingOf(history, model, verdict) }, description);

@@ -3,6 +3,7 @@ import { generatedHistory, runOps } from '#dev/transactions';
 import { drawFrom } from '../base/draw.ts';
 import { cycleLines } from '../trace/cycle.ts';
 import { widthOf } from '../trace/text.ts';
+import { type AnomalyDetails, anomalies } from './serializability/anomalies.ts';
 import { checkStrictlySerializable } from './serializability/check.ts';
 import { type List, type ListOp, listAfter, type Transaction } from './serializability/history.ts';
 
@@ -115,8 +116,11 @@ test.each([
     'Intermediate read: t2 saw x with only some of the values that t1 appends to it.',
     historyOf([0, 5, 'x+a x+b', '_ a'], [1, 6, 'x', 'a']),
   ],
-])('a cycle through every transaction explains "%s"', (because, history) => {
-  expect(checkStrictlySerializable(history)).toMatchObject({ because, cycle: { steps: { length: history.length } } });
+])('a cycle through every transaction explains "%s"', (sentence, history) => {
+  expect(checkStrictlySerializable(history)).toMatchObject({
+    description: { sentence },
+    cycle: { steps: { length: history.length } },
+  });
 });
 
 type Isolation = 'read committed' | 'read uncommitted' | 'no isolation';
@@ -172,10 +176,31 @@ test.each([
     const result = checkStrictlySerializable(history);
     expect(result.kind, `seed ${seed}`).toBe(hasSerialOrder(history) ? 'ok' : 'anomaly');
     if (result.kind !== 'anomaly') continue;
-    expect(impossible, `seed ${seed}: ${result.because}`).not.toContain(result.name);
+    expect(impossible, `seed ${seed}: ${result.description.sentence}`).not.toContain(result.name);
     names.add(result.name);
   }
   expect([...names]).toEqual(expect.arrayContaining([...expected]));
+});
+
+test('the details of an anomaly name what its sentence names, and a result that exists', () => {
+  const kinds = new Set<unknown>();
+  for (let seed = 1; seed <= 2000; seed++) {
+    const history = weakHistory(seed, seed % 2 === 0 ? 'read uncommitted' : 'no isolation');
+    const found = checkStrictlySerializable(history);
+    if (found.kind !== 'anomaly') continue;
+    const { kind, sentence } = found.description;
+    const { transactions, key, result } = kind.detailsOf(found.description) as AnomalyDetails;
+    kinds.add(kind);
+    expect(new Set(transactions), sentence).toEqual(new Set(sentence.match(/\bt\d+/g)));
+    if (result?.index === undefined) continue;
+    const { ops, answer } = history.find(({ name }) => name === result.transaction)!;
+    expect(answer?.results?.[result.index], sentence).toBeDefined();
+    expect(answer?.results?.[result.index], sentence).not.toEqual(result.expected);
+    if (key !== undefined) expect(ops[result.index]?.key, sentence).toBe(key);
+  }
+  expect([...kinds]).toEqual(
+    expect.arrayContaining([anomalies.dirtyWrite, anomalies.abortedRead, anomalies.fracturedRead]),
+  );
 });
 
 test('a cycle through a long history is found, and drawn without its detours', () => {

@@ -219,8 +219,8 @@ export class ScriptRunner implements Director {
       const wasEarly = instruction.what.kind === 'output' && this.takeEarly();
       const note = wasEarly ? ' There was such an output before the test began to wait, which does not count.' : '';
       const statuses = world.states.filter(({ up }) => up).map(({ id, status }) => [id, status]);
-      const explanation = instruction.explain?.(Object.fromEntries(statuses));
-      const description = followedBy(instruction.description, note + (explanation ? ` ${explanation}` : ''));
+      const described = instruction.explain?.(Object.fromEntries(statuses)) ?? instruction.description;
+      const description = followedBy(described, note);
       world.outcome = { kind: 'overdue', violation: new Overdue(awaited, description) };
     } else if (instruction.kind === 'assume') {
       world.outcome = { kind: 'unmet-assumption', because: sentenceOf(instruction.description) };

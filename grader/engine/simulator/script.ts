@@ -72,8 +72,8 @@ export interface Leeway {
 export interface Diagnosis {
   /** A report follows the last request to this node, instead of the script's last action or match. */
   readonly sinceRequestTo?: NodeId;
-  /** Adds to the sentence, from the last status of each node that is up. It returns '' if it has nothing to add. */
-  readonly explain?: (statuses: { readonly [node: NodeId]: Json }) => string;
+  /** Gives a fuller description instead of the instruction's own, from the last status of each node that is up. */
+  readonly explain?: (statuses: { readonly [node: NodeId]: Json }) => Description;
 }
 
 export type Instruction =

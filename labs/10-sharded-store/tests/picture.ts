@@ -1,15 +1,27 @@
 /** Which group serves which shard, who holds its locks, and what each client is waiting for. */
-import { type Box, type DrawPicture, mentions, type NodeView, type PictureRow } from '#course';
-import { attemptIn, idsIn, isSuccess, type StoreTypes, shardsIn } from './index.ts';
+import {
+  type Box,
+  type DetailedViolation,
+  type DrawPicture,
+  firstOf,
+  involves,
+  type NodeView,
+  type PictureRow,
+} from '#course';
+import { attemptIn, isSuccess, type StoreTypes, shardsIn } from './index.ts';
+import { stuckKinds } from './rules/waits.ts';
 
 type View = NodeView<StoreTypes>;
 
 const ANSWERED = '(answered)';
 
+const stuckIn = (violation: DetailedViolation | undefined) => firstOf(stuckKinds, (kind) => kind.detailsOf(violation));
+
 /** The wait that the violation names, or else the first. */
-function showWaits({ status }: View, nodes: readonly View[], violation: string): string {
+function showWaits({ status }: View, nodes: readonly View[], violation: DetailedViolation | undefined): string {
   const waits = status?.waits ?? [];
-  const wait = waits.find(({ waiter, on }) => mentions(violation, `${waiter} waits for ${on}`)) ?? waits[0];
+  const named = stuckIn(violation)?.obstacles?.waits ?? [];
+  const wait = waits.find(({ waiter, on }) => named.some((it) => it.waiter === waiter && it.on === on)) ?? waits[0];
   if (wait === undefined) return '';
   const isAnswered = nodes.some(({ outputs }) =>
     outputs.some(({ value }) => value.id === wait.waiter && value.type !== 'unknown'),
@@ -32,15 +44,14 @@ function groupRow({ node, status }: View, shards: readonly string[], waits: stri
 }
 
 /** The latest that the violation names, or else the latest of all. */
-function shownRequest({ requests }: View, violation: string) {
-  const named = idsIn(violation);
-  // An anomaly, such as "Stale read: …", names exact attempts. Elsewhere, t7 also stands for t7.2.
-  const isAnomaly = /^[\w -]+:/.test(violation);
-  const isNamed = (id: string) => named.includes(id) || (!isAnomaly && named.includes(attemptIn(id).first));
+function shownRequest({ requests }: View, violation: DetailedViolation | undefined) {
+  // For a request that is stuck, t7 also stands for t7.2.
+  const isStuck = stuckIn(violation) !== undefined;
+  const isNamed = (id: string) => involves(violation, id) || (isStuck && involves(violation, attemptIn(id).first));
   return (requests.findLast(({ request }) => isNamed(request.id)) ?? requests.at(-1))?.request;
 }
 
-function clientRow(view: View, shards: readonly string[], violation: string): PictureRow {
+function clientRow(view: View, shards: readonly string[], violation: DetailedViolation | undefined): PictureRow {
   const { node, outputs } = view;
   const request = shownRequest(view, violation);
   if (request === undefined) return { node, summary: '', boxes: [] };
@@ -56,7 +67,7 @@ function clientRow(view: View, shards: readonly string[], violation: string): Pi
   return { node, summary: `${request.id} ${answer?.type ?? 'open'}`, boxes };
 }
 
-export const picture: DrawPicture<StoreTypes> = (nodes, violation) => {
+export const picture: DrawPicture<StoreTypes> = (nodes, _sentence, violation) => {
   const shards = Object.keys(nodes[0]?.options.owners ?? {});
   const showsEarlier = nodes.some((node) => shownRequest(node, violation) !== node.requests.at(-1)?.request);
   const which = showsEarlier ? 'request in the violation, or else its latest' : 'latest request';

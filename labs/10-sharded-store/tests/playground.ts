@@ -1,14 +1,7 @@
 /** What `lockstep play 10` offers. */
-import {
-  type Challenge,
-  type Playground,
-  type PlaygroundWorld,
-  type RequestButton,
-  type RequestPlan,
-  typed,
-  Violation,
-} from '#course';
+import type { Playground, PlaygroundWorld, RequestButton, RequestPlan } from '#course';
 import type { Op } from '../messages.ts';
+import { challenges } from './challenges.ts';
 import * as lab from './index.ts';
 
 const { DELAY, append, get, move, transaction } = lab;
@@ -88,63 +81,6 @@ const onRaft: PlaygroundWorld = {
   msPerSecond: 3 * DELAY,
 };
 
-/** Strict serializability for just the challenge's two transactions, so that a win is explained in plain words. */
-const noWriteSkew = typed<lab.StoreTypes>().property<{ readNothing: string | null }>({
-  id: 'no-write-skew',
-  class: 'safety',
-  rule: 'If two committed transactions each read the key that the other writes, one of them sees that write.',
-  source: lab.serializabilityRule.source,
-  cause: 'The keys that a transaction reads are not locked.',
-  lecture: 'strict-serializability',
-  kind: 'always',
-  goal: 'a transaction reads an empty list, and commits',
-  exercised: ({ readNothing }) => readNothing !== null,
-  initial: () => ({ readNothing: null }),
-  on: {
-    output(state, { node, value: answer, ref }) {
-      // Each transaction starts with its read.
-      if (answer.type !== 'committed' || answer.results[0]?.length !== 0) return state;
-      if (state.readNothing === null || state.readNothing === node) return { readNothing: node };
-      return new Violation(
-        { facts: [ref] },
-        'Both transactions committed, but c1 found a/x empty, and c2 found b/x empty.',
-      );
-    },
-  },
-});
-
-const writeSkew: Challenge = {
-  id: 'write-skew',
-  title: 'Cause write skew',
-  difficulty: 3,
-  objective: 'Make both clients report a commit, although neither transaction saw the other’s write.',
-  task:
-    'The group g1 stores the key a/x, and g2 stores b/x. Client c1’s transaction reads a/x and appends to b/x, ' +
-    'and c2’s reads b/x and appends to a/x. This store locks the keys that a transaction writes, but not those ' +
-    'that it reads.',
-  hints: [
-    'Both reads must happen before either write.',
-    'Each transaction reads at the first group that it reaches. Let both do that before you deliver any prepare. ' +
-      'Then deliver the rest, until both clients have their results.',
-  ],
-  limits: 'one request for each client, and no crashes',
-  moral:
-    'The two wrote different keys, so their locks never met. Yet each missed the write of the other, so neither can ' +
-    'have come first. This is called write skew.',
-  fix:
-    'A transaction must also lock the keys that it reads, until it is decided. Then one of the two has to wait or ' +
-    'abort.',
-  protocol: lab.parts.C.protocol,
-  variant: 'no-read-locks',
-  nodes: lab.storeNodes(lab.storeOptions(owners, 2), clients, false),
-  network: 'set',
-  requests: [
-    { at: 1, node: 'c1', request: transaction(1, [get('a/x'), append('b/x')]) },
-    { at: 2, node: 'c2', request: transaction(2, [get('b/x'), append('a/x')]) },
-  ],
-  goal: noWriteSkew,
-};
-
 export const playground: Playground = {
   worlds: [
     world('A', 'two-shards', 'Two shards', [firstAppend, firstRead], oneShard),
@@ -153,7 +89,7 @@ export const playground: Playground = {
     world('D', 'everything', 'Commits, moves and failovers', [firstCommit, firstMove], [...twoShards, ...moves]),
     onRaft,
   ],
-  challenges: [writeSkew],
+  challenges,
   example: {
     world: 'everything',
     actions: [],

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { gradingOf } from '#dev/edited-solution';
 import { loadVariants, readProgram } from '#grading';
-import { whoWaits } from '../../../labs/10-sharded-store/tests/rules/waits.ts';
+import { obstaclesTo, showObstacles } from '../../../labs/10-sharded-store/tests/rules/waits.ts';
 import { append, move, transaction } from '../../../labs/10-sharded-store/tests/worlds/requests.ts';
 
 const RAFT = '06-raft-replication';
@@ -82,10 +82,10 @@ test('a deadlock is pieced together from all groups, without the waits that only
     g1: { shards: ['a'], waits: [wait('t1', 't2'), wait('t2', 't3')] },
     g2: { shards: [], waits: [wait('t3', 't2'), wait('t8', 't9')] },
   };
-  expect(whoWaits(transaction(1, [append('a/x')]), statuses)).toBe(
+  expect(showObstacles(obstaclesTo(transaction(1, [append('a/x')]), statuses))).toBe(
     'There is a deadlock: t2 waits for t3 (says g1), and t3 waits for t2 (says g2).',
   );
-  expect(whoWaits(move(1, 'b', 'g1'), statuses)).toBe('No group serves shard b.');
+  expect(showObstacles(obstaclesTo(move(1, 'b', 'g1'), statuses))).toBe('No group serves shard b.');
 });
 
 async function violatedBy(program: typeof solution, test: string) {

@@ -1,3 +1,4 @@
+/** Lab 10's hidden model checks. */
 import { append, get, move, storeModel, transaction } from '#lab/10-sharded-store';
 
 const both = transaction(1, [append('a/x'), append('b/x')]);

@@ -2,18 +2,10 @@
 import { checkLinearizable } from '../consistency/check.ts';
 import type { Limits } from '../consistency/history.ts';
 import type { Model } from '../consistency/model.ts';
+import { type Anomaly, anomalies, anomaly, firstResultOn } from './anomalies.ts';
 import { explainCycle, explainFork, explainInterleaving } from './explain.ts';
 import { findCycle } from './graph.ts';
-import {
-  type Anomaly,
-  anomaly,
-  isSameList,
-  type List,
-  listAfter,
-  showList,
-  showSeen,
-  type Transaction,
-} from './history.ts';
+import { isSameList, type List, listAfter, showList, showSeen, type Transaction } from './history.ts';
 import { KeyHistories } from './key-history.ts';
 
 export type SerializabilityResult =
@@ -105,16 +97,21 @@ function searchForOrder(history: readonly Transaction[], limits: Limits): Serial
   const first = candidates[result.first] as Transaction; // both are indices into it
   const second = candidates[result.second] as Transaction;
   const store: Store = new Map(JSON.parse(result.prefixes[0]?.state ?? '[]'));
-  return anomaly('No serial order', describeMismatch(second, store), [first, second]);
+  return explainMismatch(first, second, store);
 }
 
-function describeMismatch(transaction: Transaction, store: Store): string {
-  const { name, ops, answer } = transaction;
+/** `store`: what the longest valid order leaves, which `second` cannot follow. */
+function explainMismatch(first: Transaction, second: Transaction, store: Store): Anomaly {
+  const { name, ops, answer } = second;
+  const transactions = [name];
   for (const key of new Set(ops.map((op) => op.key))) {
     const seen = answer?.results?.[ops.findIndex((op) => op.key === key)] ?? [];
     const held = store.get(key) ?? [];
     if (isSameList(seen, held)) continue;
-    return `${showSeen(transaction, key, seen)}, but the longest valid order of the others leaves ${showList(held)}.`;
+    const what = `${showSeen(second, key, seen)}, but the longest valid order of the others leaves ${showList(held)}.`;
+    const result = firstResultOn(second, key);
+    return anomaly(anomalies.noSerialOrder({ transactions, key, result }), what, [first, second]);
   }
-  return `no order of the appends and deletions explains the results of ${name}.`;
+  const what = `no order of the appends and deletions explains the results of ${name}.`;
+  return anomaly(anomalies.noSerialOrder({ transactions }), what, [first, second]);
 }

@@ -4,7 +4,9 @@
  */
 import { short, word } from '../../trace/short.ts';
 import { listOf } from '../../trace/text.ts';
-import { type Anomaly, anomaly, showList, showOp, showSeen, type Transaction } from './history.ts';
+import type { Described } from '../../trace/violation-data.ts';
+import { type Anomaly, anomalies, anomaly, firstResultOn, namesOf } from './anomalies.ts';
+import { showList, showOp, showSeen, type Transaction } from './history.ts';
 import type { Fork, Interleaving, KeyHistories, KeyHistory } from './key-history.ts';
 
 /** Why one transaction must come before another. Adya calls the first three wr, rw and ww. */
@@ -13,41 +15,49 @@ interface Dependency {
   readonly before: Transaction;
   readonly after: Transaction;
   readonly reason: string;
+  /** For `missed`: the key whose write was missed. */
+  readonly key?: string;
 }
+
+/** One of `anomalies` with its details, and the words that follow its name. */
+type Classified = [named: Described, what: string];
 
 export function explainCycle(cycle: readonly Transaction[], keys: KeyHistories): Anomaly {
   const members = withShortcuts(cycle, keys);
-  const edges = members.map((before, place) => {
-    const edge = dependency(before, members[(place + 1) % members.length] as Transaction, keys); // in bounds
+  const edges = members.map((before, index) => {
+    const edge = dependency(before, members[(index + 1) % members.length] as Transaction, keys); // in bounds
     if (edge === undefined) throw new Error(`The dependency graph has an edge from ${before.name} without a reason.`);
     return edge;
   });
-  const [name, what] = intermediateRead(edges, keys) ?? classifyCycle(edges);
-  return anomalyWithCycle(name, what, edges);
+  const [named, what] = intermediateRead(edges, keys) ?? classifyCycle(edges);
+  return anomalyWithCycle(named, what, edges);
 }
 
 export function explainFork({ history, versions: [one, other] }: Fork): Anomaly {
-  const place = one.list.findIndex((value, i) => value !== other.list[i]);
+  const index = one.list.findIndex((value, i) => value !== other.list[i]);
   const key = word(history.key);
   const missedBy = (own: string | undefined, rival: string | undefined) => {
     const writer = history.writerOf(own);
     return writer && rival !== undefined ? antiDependency(writer, history, rival) : undefined;
   };
-  const there = missedBy(one.list[place], other.list[place]);
-  const back = missedBy(other.list[place], one.list[place]);
-  const couldBeDeleted = history.mayBeDeleted && place === 0;
+  const there = missedBy(one.list[index], other.list[index]);
+  const back = missedBy(other.list[index], one.list[index]);
+  const couldBeDeleted = history.mayBeDeleted && index === 0;
   if (there && back && there.before !== there.after && !couldBeDeleted) {
     const writers = `${there.before.name} and ${there.after.name}`;
     const what = `${writers} both appended to ${key}, but neither saw the other's value.`;
-    return anomalyWithCycle('Lost update', what, [there, back]);
+    const details = { transactions: namesOf(there.before, there.after), key: history.key };
+    return anomalyWithCycle(anomalies.lostUpdate(details), what, [there, back]);
   }
   const lists = [one, other].map(({ list, witness }) => `${showList(list)} in ${witness.name}`).join(' and ');
   const what = `${key} was ${lists}, but neither list can grow into the other.`;
-  return anomaly('Incompatible order', what, [one.witness, other.witness]);
+  const details = { transactions: namesOf(one.witness, other.witness), key: history.key };
+  return anomaly(anomalies.incompatibleOrder(details), what, [one.witness, other.witness]);
 }
 
 /** P0, P2 and P4 of Berenson et al. 1995: a write of one transaction falls between two ops of another. */
-export function explainInterleaving({ reader, writer, op, value, hasWritten, earlier, later }: Interleaving): Anomaly {
+export function explainInterleaving(interleaving: Interleaving): Anomaly {
+  const { reader, writer, op, index, value, hasWritten, earlier, later } = interleaving;
   const key = word(op.key);
   const written = `${writer.name}'s ${short(value, 20)}`;
   const first = `${reader.name} first had ${key} = ${showList(earlier)}, without ${written}`;
@@ -56,18 +66,23 @@ export function explainInterleaving({ reader, writer, op, value, hasWritten, ear
     { kind: 'seen', before: writer, after: reader, reason: `then ${showSeen(reader, op.key, later)}, with ${written}` },
   ];
   const wrote = `${writer.name} wrote ${key}`;
-  if (hasWritten)
-    return anomalyWithCycle('Dirty write', `${wrote} between a write of ${reader.name} and its next op.`, edges);
+  const result = { transaction: reader.name, index, expected: earlier };
+  const details = { transactions: namesOf(reader, writer), key: op.key, result, value, writer: writer.name };
+  if (hasWritten) {
+    const what = `${wrote} between a write of ${reader.name} and its next op.`;
+    return anomalyWithCycle(anomalies.dirtyWrite(details), what, edges);
+  }
   if (op.type === 'get')
-    return anomalyWithCycle('Non-repeatable read', `${wrote} between two reads of ${reader.name}.`, edges);
-  return anomalyWithCycle(
-    'Lost update',
-    `${wrote} after ${reader.name} read it, and before ${reader.name} wrote it.`,
-    edges,
-  );
+    return anomalyWithCycle(
+      anomalies.nonRepeatableRead(details),
+      `${wrote} between two reads of ${reader.name}.`,
+      edges,
+    );
+  const what = `${wrote} after ${reader.name} read it, and before ${reader.name} wrote it.`;
+  return anomalyWithCycle(anomalies.lostUpdateBetweenOps(details), what, edges);
 }
 
-function anomalyWithCycle(name: string, what: string, edges: readonly Dependency[]): Anomaly {
+function anomalyWithCycle(named: Described, what: string, edges: readonly Dependency[]): Anomaly {
   const earliest = edges.reduce((best, edge) => (edge.before.asked < best.before.asked ? edge : best));
   const start = edges.indexOf(earliest);
   const steps = [...edges.slice(start), ...edges.slice(0, start)].map(({ before, reason }) => ({
@@ -75,7 +90,7 @@ function anomalyWithCycle(name: string, what: string, edges: readonly Dependency
     reason,
   }));
   const transactions = edges.map(({ before }) => before);
-  return { ...anomaly(name, what, transactions), cycle: { steps } };
+  return { ...anomaly(named, what, transactions), cycle: { steps } };
 }
 
 /** The graph lacks the edges that follow from others, so its cycles make detours. */
@@ -122,7 +137,7 @@ function antiDependency(reader: Transaction, history: KeyHistory, value: string)
   const writer = history.writerOf(value);
   if (list === undefined || writer === undefined || list.includes(value)) return undefined;
   const reason = `${showSeen(reader, history.key, list)}, without ${writer.name}'s ${short(value, 20)}`;
-  return { kind: 'missed', before: reader, after: writer, reason };
+  return { kind: 'missed', before: reader, after: writer, reason, key: history.key };
 }
 
 function isAppendedFirst(value: string, other: string, history: KeyHistory): boolean {
@@ -132,39 +147,51 @@ function isAppendedFirst(value: string, other: string, history: KeyHistory): boo
 }
 
 /** G1b of Adya 1999: a transaction saw one value that another appends to a key, but not that one's next. */
-function intermediateRead(edges: readonly Dependency[], keys: KeyHistories): [name: string, what: string] | undefined {
+function intermediateRead(edges: readonly Dependency[], keys: KeyHistories): Classified | undefined {
   for (const { before: reader, after: writer } of edges.length === 2 ? edges : []) {
     for (const op of writer.ops) {
       const { appends, reads } = keys.of(op.key);
       const follows = op.type === 'append' ? appends.get(op.value)?.follows : undefined;
       if (follows === undefined || reads.get(reader)?.at(-1) !== follows) continue;
       const what = `${reader.name} saw ${word(op.key)} with only some of the values that ${writer.name} appends to it.`;
-      return ['Intermediate read', what];
+      const result = firstResultOn(reader, op.key);
+      return [anomalies.intermediateRead({ transactions: namesOf(reader, writer), key: op.key, result }), what];
     }
   }
   return undefined;
 }
 
-function classifyCycle(edges: readonly Dependency[]): [name: string, what: string] {
+function classifyCycle(edges: readonly Dependency[]): Classified {
   const misses = edges.filter(({ kind }) => kind === 'missed');
-  const all = listOf(edges.map(({ before }) => before.name).sort());
+  const transactions = edges.map(({ before }) => before.name).sort();
+  const all = listOf(transactions);
   const [miss] = misses;
-  if (miss === undefined) return ['Circular information flow', `each of ${all} builds on another of them.`];
+  if (miss === undefined)
+    return [anomalies.circularInformationFlow({ transactions }), `each of ${all} builds on another of them.`];
   if (misses.length > 1) {
     const isAdjacent = misses.some(({ after }) => misses.some(({ before }) => before === after));
-    if (!isAdjacent) return ['Long fork', `${all} disagree about which of two writes came first.`];
+    if (!isAdjacent)
+      return [anomalies.longFork({ transactions }), `${all} disagree about which of two writes came first.`];
     const readOnly = misses.find(({ before }) => before.ops.every(({ type }) => type === 'get'));
     if (readOnly !== undefined)
       return [
-        'Read-only anomaly',
+        anomalies.readOnlyAnomaly({ transactions }),
         `${readOnly.before.name} only reads, but no valid order of ${all} fits what it saw.`,
       ];
-    const missers = listOf(misses.map(({ before }) => before.name).sort());
-    return ['Write skew', `${missers} took effect, although each missed a write of another transaction.`];
+    const missers = misses.map(({ before }) => before.name).sort();
+    return [
+      anomalies.writeSkew({ transactions: missers }),
+      `${listOf(missers)} took effect, although each missed a write of another transaction.`,
+    ];
   }
   const reader = miss.before.name;
   const writer = miss.after.name;
+  const result = firstResultOn(miss.before, miss.key as string); // it is a miss
+  const details = { transactions: [reader, writer], result };
   if (edges.some(({ kind }) => kind === 'real time'))
-    return ['Stale read', `${reader} missed a write of ${writer}, which must have taken effect by then.`];
-  return ['Fractured read', `${reader} saw some of the effects of ${writer}, but not all of them.`];
+    return [
+      anomalies.staleRead(details),
+      `${reader} missed a write of ${writer}, which must have taken effect by then.`,
+    ];
+  return [anomalies.fracturedRead(details), `${reader} saw some of the effects of ${writer}, but not all of them.`];
 }

@@ -2,7 +2,6 @@
  * A history of transactions on a store of lists, after Elle's "list-append" workload (Kingsbury and Alvaro 2020, §3).
  * Every key starts as an empty list. No value is appended to the same key twice, so a list tells its own history.
  */
-import type { Cycle } from '../../trace/cycle.ts';
 import { short, word } from '../../trace/short.ts';
 
 export type ListOp =
@@ -22,24 +21,6 @@ export interface Transaction {
    */
   readonly answer?: { readonly at: number; readonly results: readonly List[] | null };
 }
-
-export interface Anomaly {
-  readonly kind: 'anomaly';
-  /** Its usual name: "Write skew". */
-  readonly name: string;
-  /** One or two sentences, which start with the name. */
-  readonly because: string;
-  /** The transactions that show it. */
-  readonly transactions: readonly Transaction[];
-  readonly cycle?: Cycle;
-}
-
-export const anomaly = (name: string, what: string, transactions: readonly Transaction[]): Anomaly => ({
-  kind: 'anomaly',
-  name,
-  because: `${name}: ${what}`,
-  transactions,
-});
 
 export function listAfter(op: ListOp, before: List): List {
   if (op.type === 'append') return [...before, op.value];

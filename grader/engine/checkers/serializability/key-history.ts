@@ -1,7 +1,16 @@
 /** What a history says about each key on its own: who wrote and who saw which values, and in which order they came. */
 import { short, word } from '../../trace/short.ts';
-import type { Anomaly, List, ListOp, Transaction } from './history.ts';
-import { anomaly, isPrefix, isSameList, listAfter, showList, showSeen } from './history.ts';
+import {
+  type Anomaly,
+  type AnomalyKind,
+  anomalies,
+  anomaly,
+  firstResultOn,
+  namesOf,
+  type WrongResult,
+} from './anomalies.ts';
+import type { List, ListOp, Transaction } from './history.ts';
+import { isPrefix, isSameList, listAfter, showList, showSeen } from './history.ts';
 
 /** A list that the key held at some time, according to a committed transaction. */
 export interface Version {
@@ -63,22 +72,31 @@ export class KeyHistory {
   /** Returns an anomaly if no order of any transactions could produce this list. */
   addRead(reader: Transaction, list: List): Anomaly | undefined {
     this.reads.set(reader, list);
+    const result = firstResultOn(reader, this.key);
     const earlier = new Set<string>();
     for (const value of list) {
       const { writer, follows } = this.appends.get(value) ?? {};
-      const found = (name: string, why: (shown: string) => string) =>
-        anomaly(name, `${showSeen(reader, this.key, list)}, ${why(short(value, 20))}.`, [writer ?? reader, reader]);
-      if (writer === undefined) return found('Garbage read', (it) => `but nobody had appended ${it} to that key`);
-      if (writer.answer?.results === null) return this.abortedRead(reader, list, value, writer);
-      if (earlier.has(value)) return found('Duplicate write', (it) => `but ${writer.name} appends ${it} only once`);
-      if (writer === reader) return found('Future read', (it) => `including the ${it} that it was about to append`);
+      const found = (kind: AnomalyKind, why: (shown: string) => string, ...others: Transaction[]) => {
+        const transactions = namesOf(reader, writer ?? reader, ...others);
+        const details = { transactions, key: this.key, result, value, ...(writer && { writer: writer.name }) };
+        const what = `${showSeen(reader, this.key, list)}, ${why(short(value, 20))}.`;
+        return anomaly(kind(details), what, [writer ?? reader, reader]);
+      };
+      if (writer === undefined)
+        return found(anomalies.garbageRead, (it) => `but nobody had appended ${it} to that key`);
+      if (writer.answer?.results === null) return this.abortedRead(reader, result, list, value, writer);
+      if (earlier.has(value))
+        return found(anomalies.duplicateWrite, (it) => `but ${writer.name} appends ${it} only once`);
+      if (writer === reader)
+        return found(anomalies.futureRead, (it) => `including the ${it} that it was about to append`);
       if (follows !== undefined && !earlier.has(follows)) {
         const order = (it: string) => `but ${writer.name} appends ${short(follows, 20)} before ${it}`;
         const deleter = this.deletersDuring(writer).find(
           (it) => it.answer === undefined || this.hasDeleted(it, follows),
         );
-        if (deleter === undefined || list.includes(follows)) return found('Wrong result', order);
-        return found('Dirty write', (it) => `${order(it)}, as if the delete of ${deleter.name} came in between`);
+        if (deleter === undefined || list.includes(follows)) return found(anomalies.wrongResult, order);
+        const why = (it: string) => `${order(it)}, as if the delete of ${deleter.name} came in between`;
+        return found(anomalies.dirtyWrite, why, deleter);
       }
       earlier.add(value);
     }
@@ -86,16 +104,17 @@ export class KeyHistory {
   }
 
   /**
-   * The reader's op at `place` found `later`, although its own ops had left `earlier`. Undefined unless another
+   * The reader's op at `index` found `later`, although its own ops had left `earlier`. Undefined unless another
    * transaction can explain that.
    */
-  interference(reader: Transaction, place: number, earlier: List, later: List): Anomaly | Interleaving | undefined {
+  interference(reader: Transaction, index: number, earlier: List, later: List): Anomaly | Interleaving | undefined {
+    const result = { transaction: reader.name, index, expected: earlier };
     for (const value of later) {
       const writer = this.writerOf(value);
       if (writer === undefined) return undefined;
-      if (writer.answer?.results === null) return this.abortedRead(reader, later, value, writer);
+      if (writer.answer?.results === null) return this.abortedRead(reader, result, later, value, writer);
     }
-    const ownOps = reader.ops.slice(0, place);
+    const ownOps = reader.ops.slice(0, index);
     const hasWritten = ownOps.some(({ type, key }) => key === this.key && type !== 'get');
     // A value is appended once, so nobody can bring back one that the reader has deleted.
     const added = later.filter((value) => !earlier.includes(value));
@@ -105,20 +124,32 @@ export class KeyHistory {
     const value = isPrefix(earlier, later) ? added[0] : undefined;
     const writer = this.writerOf(value);
     if (value !== undefined && writer !== undefined && overlap(reader, writer)) {
-      const op = reader.ops[place] as ListOp; // in bounds
-      return { kind: 'interleaving', reader, writer, op, value, hasWritten, earlier, later };
+      const op = reader.ops[index] as ListOp; // in bounds
+      return { kind: 'interleaving', reader, writer, op, index, value, hasWritten, earlier, later };
     }
-    return this.removal(reader, hasWritten, earlier, later);
+    return this.removal(reader, result, hasWritten, earlier, later);
   }
 
   /** Undefined unless another transaction can have turned one list into the other, by a delete or by a rollback. */
-  private removal(reader: Transaction, hasWritten: boolean, earlier: List, later: List): Anomaly | undefined {
+  private removal(
+    reader: Transaction,
+    result: WrongResult,
+    hasWritten: boolean,
+    earlier: List,
+    later: List,
+  ): Anomaly | undefined {
     const kept = earlier.filter((value) => later.includes(value));
     if (!isPrefix(kept, earlier) || !isPrefix(kept, later)) return undefined;
-    const name = hasWritten ? 'Dirty write' : 'Non-repeatable read';
+    const kind = hasWritten ? anomalies.dirtyWrite : anomalies.nonRepeatableRead;
+    const detailsWith = (...others: Transaction[]) => ({
+      transactions: namesOf(reader, ...others),
+      key: this.key,
+      result,
+    });
     const change = `${word(this.key)} changed from ${showList(earlier)} to ${showList(later)}`;
     const what = `${change} between two ops of ${reader.name}`;
-    const blame = (it: Transaction) => anomaly(name, `${what}, while ${it.name} was writing to it.`, [it, reader]);
+    const blame = (it: Transaction) =>
+      anomaly(kind(detailsWith(it)), `${what}, while ${it.name} was writing to it.`, [it, reader]);
 
     const losers = earlier.slice(kept.length).map((value) => this.writerOf(value));
     if (losers[0] !== undefined && losers.every((writer) => writer?.answer === undefined)) return blame(losers[0]);
@@ -134,15 +165,15 @@ export class KeyHistory {
     // Any other suspect may just as well have run after the reader, or not at all.
     const deleter = suspects.find(({ answer }) => answer?.results && answer.at < (reader.answer?.at ?? Infinity));
     if (deleter !== undefined) return blame(deleter);
-    if (!hasWritten) return anomaly(name, `${what}.`, [reader]);
+    if (!hasWritten) return anomaly(kind(detailsWith()), `${what}.`, [reader]);
     const either = 'Either it does not see its own write, or a concurrent delete came in between.';
-    return anomaly('Wrong result or dirty write', `${what}. ${either}`, [reader]);
+    return anomaly(anomalies.wrongResultOrDirtyWrite(detailsWith()), `${what}. ${either}`, [reader]);
   }
 
   /** Whether the transaction's own results show that it deleted this value. */
   private hasDeleted({ ops, answer }: Transaction, value: string): boolean {
     return ops.some(
-      ({ type, key }, place) => type === 'delete' && key === this.key && answer?.results?.[place]?.includes(value),
+      ({ type, key }, index) => type === 'delete' && key === this.key && answer?.results?.[index]?.includes(value),
     );
   }
 
@@ -150,9 +181,16 @@ export class KeyHistory {
     return this.deleters.filter((other) => other !== transaction && overlap(other, transaction));
   }
 
-  private abortedRead(reader: Transaction, list: List, value: string, writer: Transaction): Anomaly {
+  private abortedRead(
+    reader: Transaction,
+    result: WrongResult,
+    list: List,
+    value: string,
+    writer: Transaction,
+  ): Anomaly {
     const why = `but ${short(value, 20)} comes from ${writer.name}, which was answered "aborted"`;
-    return anomaly('Aborted read', `${showSeen(reader, this.key, list)}, ${why}.`, [writer, reader]);
+    const details = { transactions: namesOf(reader, writer), key: this.key, result, value, writer: writer.name };
+    return anomaly(anomalies.abortedRead(details), `${showSeen(reader, this.key, list)}, ${why}.`, [writer, reader]);
   }
 
   private generationOf(list: List): string | undefined {
@@ -167,12 +205,13 @@ export interface Fork {
   readonly versions: readonly [Version, Version];
 }
 
-/** `writer` appended `value` between two ops of `reader` on the same key. `op` is the second of those. */
+/** `writer` appended `value` between two ops of `reader` on the same key. `op`, at `index`, is the second of those. */
 export interface Interleaving {
   readonly kind: 'interleaving';
   readonly reader: Transaction;
   readonly writer: Transaction;
   readonly op: ListOp;
+  readonly index: number;
   readonly value: string;
   /** Whether one of the reader's earlier ops wrote the key. */
   readonly hasWritten: boolean;
@@ -216,23 +255,23 @@ export class KeyHistories {
     const { name, ops } = witness;
     if (results.length !== ops.length) {
       const what = `${name} needs one result for each op, which makes ${ops.length}, but it has ${results.length}.`;
-      return anomaly('Wrong result', what, [witness]);
+      return anomaly(anomalies.wrongResult({ transactions: [name], result: { transaction: name } }), what, [witness]);
     }
     const ownLists = new Map<string, List>();
-    for (const [place, op] of ops.entries()) {
+    for (const [index, op] of ops.entries()) {
       const history = this.of(op.key);
-      const result = results[place] as List; // the lengths are equal
+      const result = results[index] as List; // the lengths are equal
       const expected = ownLists.get(op.key);
       if (expected === undefined) {
         const wrong = history.addRead(witness, result);
         if (wrong !== undefined) return wrong;
       } else if (!isSameList(expected, result)) {
-        const interference = history.interference(witness, place, expected, result);
+        const interference = history.interference(witness, index, expected, result);
         if (interference !== undefined) return interference;
         const left = `its earlier ops should have left ${word(op.key)} = ${showList(expected)}`;
-        return anomaly('Wrong result', `op ${place + 1} of ${name} returned ${showList(result)}, but ${left}.`, [
-          witness,
-        ]);
+        const what = `op ${index + 1} of ${name} returned ${showList(result)}, but ${left}.`;
+        const details = { transactions: [name], key: op.key, result: { transaction: name, index, expected } };
+        return anomaly(anomalies.wrongResult(details), what, [witness]);
       }
       const after = listAfter(op, result);
       ownLists.set(op.key, after);

@@ -1,15 +1,13 @@
-/** The likely causes of a request that hangs or keeps failing, and of a shard that is in the wrong place. */
-import { firstOf, type LikelyCause, type NodeId } from '#course';
-import { showLocked } from '../rules/waits.ts';
+/** The likely causes of a request that hangs or keeps failing. */
+import { causeOf, firstOf, type LikelyCause, type NodeId } from '#course';
+import { type Stuck, showLocked, stuckKinds } from '../rules/waits.ts';
 import { keysOf } from '../worlds/requests.ts';
 import {
   arrivalsOf,
-  cause,
   departuresOf,
   type Exchange,
+  exchangeOf,
   exchangesIn,
-  finding,
-  groupFinding,
   type Handler,
   holds,
   howAnswered,
@@ -18,10 +16,8 @@ import {
   movesOf,
   ownersOf,
   type Run,
-  saying,
-  senderOf,
   serves,
-  subjectOf,
+  withGroups,
   writes,
 } from './run.ts';
 
@@ -31,7 +27,7 @@ import {
 const RECENT = 10;
 
 /** The last of these handlers, if they keep coming until the end of the run. */
-function repeated(run: Run, handlers: readonly Handler[]): Handler | undefined {
+export function ongoing(run: Run, handlers: readonly Handler[]): Handler | undefined {
   const { events, nodes, wait } = run;
   // In a run that has fallen silent, the last event may be long before the end.
   if (wait?.timers.length === 0 && run.handlers.at(-1)?.sends.length === 0) return undefined;
@@ -39,32 +35,32 @@ function repeated(run: Run, handlers: readonly Handler[]): Handler | undefined {
   return (handlers.at(-2)?.event.at ?? -Infinity) > from ? handlers.at(-1) : undefined;
 }
 
-const sending = ({ handlers }: Run, from: NodeId, to: NodeId): Handler[] =>
-  handlers.filter(({ node, sends }) => node === from && sends.some((send) => send.to === to));
+export const sendsBetween = (run: Run, from: NodeId, to: NodeId): Handler[] =>
+  run.handlersOf(from).filter(({ sends }) => sends.some((send) => send.to === to));
 
 const hasTimer = ({ wait }: Run, node: NodeId): boolean => wait?.timers.some((it) => it.node === node) ?? true;
 
 const groupsIn = (run: Run): NodeId[] => run.nodes.map(({ node }) => node).filter((node) => isGroup(run, node));
 
 /** What has become of the messages from one node to a group that it needs. `since`: when that need began. */
-function linkWords(run: Run, from: NodeId, to: NodeId, since: number): string {
-  const sent = sending(run, from, to).filter(({ n }) => n >= since);
-  if (repeated(run, sent) !== undefined) {
+export function linkWords(run: Run, from: NodeId, to: NodeId, since: number): string {
+  const sent = sendsBetween(run, from, to).filter(({ n }) => n >= since);
+  if (ongoing(run, sent) !== undefined) {
     const received = run.handlers.filter((it) => it.node === to && it.from === from && it.n > since);
     const got = received.at(-1);
     const keeps = `${from} keeps sending to ${to}`;
     if (got === undefined) return `${keeps} (#${sent[0]?.n}), but none of that arrives.`;
-    if (repeated(run, received) === undefined) return `${keeps}, but none of that has arrived since #${got.n}.`;
-    const replies = sending(run, to, from).filter(({ n }) => n > since);
+    if (ongoing(run, received) === undefined) return `${keeps}, but none of that has arrived since #${got.n}.`;
+    const replies = sendsBetween(run, to, from).filter(({ n }) => n > since);
     const last = replies.at(-1);
-    if (repeated(run, replies) !== undefined) return `${from} and ${to} keep sending to each other (#${last?.n}).`;
+    if (ongoing(run, replies) !== undefined) return `${from} and ${to} keep sending to each other (#${last?.n}).`;
     return `${keeps} (#${got.n}), but ${to} has sent nothing back${last ? ` since #${last.n}` : ''}.`;
   }
   const silent =
-    sending(run, from, to).length === 0
+    sendsBetween(run, from, to).length === 0
       ? `${from} has never sent anything to ${to}`
       : `${from} has sent nothing to ${to} since #${sent.at(-1)?.n ?? since}`;
-  const other = groupsIn(run).find((group) => group !== from && repeated(run, sending(run, from, group)));
+  const other = groupsIn(run).find((group) => group !== from && ongoing(run, sendsBetween(run, from, group)));
   if (other !== undefined) return `${silent}, but it keeps sending to ${other}.`;
   if (!isGroup(run, from)) return `${silent}.`;
   return `${silent}, ${hasTimer(run, from) ? 'although it still gets ticks' : 'and its isBusy is false'}.`;
@@ -72,16 +68,12 @@ function linkWords(run: Run, from: NodeId, to: NodeId, since: number): string {
 
 // ── A request that is stuck ─────────────────────────────────────────────────────────────────────────────────────────
 
-/** The latest request of the client that the violation is about: the one that is open, or the last attempt. */
-function stuckIn(run: Run): Exchange | undefined {
-  const client = subjectOf(run)?.asked.node;
-  return exchangesIn(run).findLast(({ asked }) => asked.node === client);
-}
-
-const aboutStuck = (look: (run: Run, stuck: Exchange) => string | undefined) => (run: Run) => {
-  const stuck = stuckIn(run);
-  return stuck && look(run, stuck);
-};
+/** The cause looks at the client's latest request: the one that is open, or the last attempt. */
+const causeOfStuck = (find: (run: Run, stuck: Exchange) => string | undefined): LikelyCause =>
+  causeOf<Stuck, Run>(stuckKinds, (run, { client }) => {
+    const stuck = exchangesIn(run).findLast(({ asked }) => asked.node === client);
+    return stuck && find(run, stuck);
+  });
 
 function silentClient(run: Run, { id, asked, answer }: Exchange): string | undefined {
   const { node } = asked;
@@ -105,7 +97,7 @@ const hasLostClientMessage = (run: Run, { asked }: Exchange): boolean =>
       sends.some(({ to, fate }) => ['dropped', 'cut'].includes(fate) && [node, to].includes(asked.node)),
   );
 
-function unservedShard(run: Run, shard: string): string | undefined {
+export function unservedShard(run: Run, shard: string): string | undefined {
   if (ownersOf(run, shard).length > 0) return undefined;
   const left = departuresOf(run, shard).at(-1);
   if (left === undefined) return `No group has ever listed shard ${shard} in its status.`;
@@ -124,7 +116,7 @@ function unservedShard(run: Run, shard: string): string | undefined {
     return `${gone}, although ${why}.`;
   }
   // A group that sends to the destination after a failover has remembered the move.
-  const lastSent = sending(run, left.node, move.to).at(-1)?.n ?? 0;
+  const lastSent = sendsBetween(run, left.node, move.to).at(-1)?.n ?? 0;
   const restart = run.handlers.find(
     (it) => it.n > Math.max(left.n, lastSent) && it.node === left.node && isRestart(it),
   );
@@ -134,7 +126,7 @@ function unservedShard(run: Run, shard: string): string | undefined {
   return `${gone}${restart ? `, and failed over in #${restart.n}` : ''}.${link}`;
 }
 
-function unfinishedMove(run: Run, shard: string): string | undefined {
+export function unfinishedMove(run: Run, shard: string): string | undefined {
   const { id, request, asked, answered, answer } = movesOf(run, shard).at(-1) ?? {};
   const owner = ownersOf(run, shard).find((group) => request?.type === 'move' && group !== request.to);
   if (answer?.type !== 'moved' || owner === undefined) return undefined;
@@ -156,12 +148,12 @@ function locksBefore(run: Run, stuck: Exchange) {
 /** Why the group that took a lock in this handler may never have been told to release it. */
 function silenceAfter(run: Run, taken: Handler): string | undefined {
   const { node } = taken;
-  const source = senderOf(run, taken);
+  const source = run.senderOf(taken);
   if (source === undefined || source.node === node) return undefined;
   const origin = `It took that lock on a message from ${source.node}`;
-  const death = run.events.find((it) => it.kind === 'crash' && it.node === source.node);
-  if (death !== undefined && !isGroup(run, source.node)) return `${origin}, which died in #${death.n}.`;
-  const last = sending(run, source.node, node).at(-1);
+  const [death] = run.crashesOf(source.node);
+  if (death !== undefined && !isGroup(run, source.node)) return `${origin}, which died in #${death}.`;
+  const last = sendsBetween(run, source.node, node).at(-1);
   if (last === source && source.sends.filter(({ to }) => to === node).length === 1)
     return `${origin} (#${source.n}), which has sent nothing to ${node} since.`;
   const hasArrived = run.handlers.some((it) => it.node === node && it.from === source.node && it.n > taken.n);
@@ -174,7 +166,7 @@ function leftoverLock(run: Run, stuck: Exchange): string | undefined {
   const all = exchangesIn(run);
   return firstOf(locksBefore(run, stuck), ({ node, key, holder }) => {
     const { asked, answered, answer } = all.find(({ id }) => id === holder) ?? {};
-    const own = run.handlers.filter((it) => it.node === node);
+    const own = run.handlersOf(node);
     const taken = own.findLast(({ before, after }) => !holds(before, holder, key) && holds(after, holder, key));
     const isDead = run.nodes.some((it) => it.node === asked?.node && !it.isUp);
     const isDecided = answer !== undefined && answer.type !== 'unknown';
@@ -250,7 +242,7 @@ function unansweredClient(run: Run, stuck: Exchange): string | undefined {
   const { id, shards, asked, answer } = stuck;
   // If a lock is in the way, the silence may be right.
   if (answer !== undefined || locksBefore(run, stuck).length > 0) return undefined;
-  const targets = groupsIn(run).filter((group) => repeated(run, sending(run, asked.node, group)));
+  const targets = groupsIn(run).filter((group) => ongoing(run, sendsBetween(run, asked.node, group)));
   const owners = shards.flatMap((shard) => ownersOf(run, shard));
   const owner = targets.find((group) => owners.includes(group));
   if (owner !== undefined) return linkWords(run, asked.node, owner, asked.n);
@@ -263,24 +255,21 @@ function unansweredClient(run: Run, stuck: Exchange): string | undefined {
 const needlessFailure = (run: Run, stuck: Exchange): string | undefined =>
   locksBefore(run, stuck).length > 0 ? undefined : howAnswered(run, stuck);
 
+const deadlock = (_run: Run, { obstacles }: Stuck): string | undefined =>
+  obstacles?.isDeadlock
+    ? 'Each waits while it holds what another needs. One of them has to give way, or never start to wait.'
+    : undefined;
+
 export const stuckCauses: readonly LikelyCause[] = [
-  ...saying(
-    ['There is a deadlock'],
-    'Each waits while it holds what another needs. One of them has to give way, or never start to wait.',
-  ),
-  finding(aboutStuck((run, stuck) => (hasLostClientMessage(run, stuck) ? silentClient(run, stuck) : undefined))),
-  groupFinding(aboutStuck((run, { shards }) => firstOf(shards, (shard) => unservedShard(run, shard)))),
-  ...[blockedByOthers, forgottenWait, unansweredClient].map((look) => groupFinding(aboutStuck(look))),
-  finding(aboutStuck(silentClient)),
-  finding(aboutStuck(needlessFailure)),
+  causeOf(stuckKinds, deadlock),
+  causeOfStuck((run, stuck) => (hasLostClientMessage(run, stuck) ? silentClient(run, stuck) : undefined)),
+  causeOfStuck(withGroups((run, { shards }) => firstOf(shards, (shard) => unservedShard(run, shard)))),
+  ...[blockedByOthers, forgottenWait, unansweredClient].map(withGroups).map(causeOfStuck),
+  causeOfStuck(silentClient),
+  causeOfStuck(needlessFailure),
 ];
 
-export const earlyUnknownCauses = saying(
-  ['gave up on'],
-  'A client must keep trying before it answers "unknown". If its request has already run, a retry fetches the answer.',
-);
-
-function wrongFirstOwner(run: Run, shard: string): string | undefined {
+export function wrongFirstOwner(run: Run, shard: string): string | undefined {
   const owner = run.nodes[0]?.options.owners[shard];
   const other = arrivalsOf(run, shard).find(({ node, before }) => before === null && node !== owner);
   return other && `${other.node} lists shard ${shard} from the start, but \`options.owners\` gives it to ${owner}.`;
@@ -303,63 +292,11 @@ function needsOthers(run: Run, stuck: Exchange): string | undefined {
 const misplaced = (run: Run, { shards }: Exchange) =>
   firstOf(shards, (shard) => wrongFirstOwner(run, shard) ?? unfinishedMove(run, shard) ?? unservedShard(run, shard));
 
-export const independenceCauses = [misplaced, blockedByOthers, needsOthers, silentClient].map((look) =>
-  groupFinding(aboutStuck(look)),
-);
+export const independenceCauses = [misplaced, blockedByOthers, needsOthers, silentClient]
+  .map(withGroups)
+  .map(causeOfStuck);
 
-export const needlessAbortCauses: readonly LikelyCause[] = [
-  finding((run) => {
-    const failed = subjectOf(run);
-    return failed && howAnswered(run, failed);
-  }),
-];
-
-// ── A shard in the wrong place ──────────────────────────────────────────────────────────────────────────────────────
-
-const shardNamedIn = ({ because }: Run): string => /shard (\w)\b/i.exec(because)?.[1] ?? '';
-
-function wrongArrival(run: Run, arrival: Handler | undefined): string | undefined {
-  if (arrival === undefined) return undefined;
-  const { node, n } = arrival;
-  const shard = shardNamedIn(run);
-  if (isRestart(arrival))
-    return `${node} did not list shard ${shard} just before its failover, but did after it (#${n}).`;
-  if (arrival.before === null) return wrongFirstOwner(run, shard);
-  const moves = movesOf(run, shard);
-  const refused = moves.findLast(({ request }) => request.type === 'move' && request.to === node);
-  if (refused?.answer?.type === 'refused')
-    return `${refused.id} was answered "refused" in #${refused.answered?.n}, and yet the shard went to ${node}.`;
-  // Follows the chain of messages backwards, to one that a later move has overtaken.
-  for (let got = arrival, sent = senderOf(run, got); sent !== undefined; got = sent, sent = senderOf(run, got)) {
-    const [from, to] = [sent.n, got.n];
-    const newer = moves.findLast(({ asked }) => asked.n > from && asked.n < to);
-    if (newer === undefined) continue;
-    const old = `a message that ${sent.node} had sent in #${from}, before ${newer.id} was requested`;
-    return `In #${to}, ${got.node} acted on ${old}.${got === arrival ? '' : ` That led to #${n}.`}`;
-  }
-  return undefined;
+export function failedAttempt(run: Run, { id }: { id: string }): string | undefined {
+  const failed = exchangeOf(run, id);
+  return failed && howAnswered(run, failed);
 }
-
-export const placementCauses: readonly LikelyCause[] = [
-  ...saying(
-    ['began to serve'],
-    groupFinding((run) => wrongArrival(run, run.second)),
-  ),
-  groupFinding((run) => unservedShard(run, shardNamedIn(run)) ?? unfinishedMove(run, shardNamedIn(run))),
-];
-
-/** For the runs of `dataFreed`, in which shard a goes from g2 to g3. */
-export const freeingCauses: readonly LikelyCause[] = [
-  cause({ if: (run) => ownersOf(run, 'a').includes('g2'), text: 'g2 still lists shard a in its status.' }),
-  groupFinding((run) => {
-    const left = departuresOf(run, 'a').findLast(({ node }) => node === 'g2');
-    if (left === undefined || ownersOf(run, 'a').includes('g2')) return undefined;
-    const reply = run.handlers.findLast(({ n, node, from }) => n > left.n && node === 'g2' && from === 'g3');
-    const sent = sending(run, 'g2', 'g3').filter(({ n }) => n >= left.n);
-    const gone = `g2 gave up shard a in #${left.n}`;
-    if (sent.length === 0) return undefined;
-    if (repeated(run, sent) !== undefined) return linkWords(run, 'g2', 'g3', left.n);
-    if (reply !== undefined) return `${gone}, and heard from g3 in #${reply.n}, but has kept the value all the same.`;
-    return `${gone}, and has not heard from g3 since. ${linkWords(run, 'g2', 'g3', left.n)}`;
-  }),
-];

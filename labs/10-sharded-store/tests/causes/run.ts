@@ -2,25 +2,19 @@
  * What a failing run shows, for the likely causes. Students design their own messages, so this knows only requests,
  * answers, statuses, and who sent to whom.
  */
-import { eventOf, type FailingRun, type LikelyCause, type NodeId, type RanHandler, typed } from '#course';
+import type { FailingRun, NodeId, RanHandler } from '#course';
 import type { Answer, ClientRequest, GroupStatus, Op } from '../../messages.ts';
 import type { StoreTypes } from '../protocol.ts';
 import { shardsIn } from '../worlds/requests.ts';
 
 export type Run = FailingRun<StoreTypes>;
 export type Handler = RanHandler<StoreTypes>;
-type Finder = (run: Run) => string | undefined;
 
-export const { cause } = typed<StoreTypes>();
-
-export const finding = (text: Finder): LikelyCause => cause({ text });
-
-/** Not for part E, where a server's status may lag behind its group's, and most messages are Raft's own. */
-export const groupFinding = (text: Finder): LikelyCause =>
-  cause({ text, if: ({ nodes }) => nodes.some(({ role }) => role === 'group') });
-
-export const saying = (phrases: readonly string[], ...causes: readonly (string | LikelyCause)[]): LikelyCause[] =>
-  causes.map((it) => ({ ...(typeof it === 'string' ? { text: it } : it), saying: phrases }));
+/** A finder that is not for part E, where a server's status may lag behind its group's, and most messages are Raft's. */
+export const withGroups =
+  <Details>(find: (run: Run, details: Details) => string | undefined) =>
+  (run: Run, details: Details) =>
+    run.nodes.some(({ role }) => role === 'group') ? find(run, details) : undefined;
 
 /** A request, and what became of it. */
 export interface Exchange {
@@ -49,26 +43,15 @@ export const opsOf = ({ request }: Exchange): readonly Op[] => (request.type ===
 export const writes = (it: Exchange, key: string): boolean =>
   opsOf(it).some((op) => op.key === key && op.type !== 'get');
 
-/** The ids of the requests that a sentence names, in order. */
-export const idsIn = (sentence: string): string[] => sentence.match(/\b[tm]\d+(\.\d+)?/g) ?? [];
-
-/** The first request that the violation names. */
-export const subjectOf = (run: Run): Exchange | undefined =>
-  exchangesIn(run).find(({ id }) => id === idsIn(run.because)[0]);
+export const exchangeOf = (run: Run, id: string | undefined): Exchange | undefined =>
+  exchangesIn(run).find((it) => it.id === id);
 
 export const movesOf = (run: Run, shard: string): Exchange[] =>
   exchangesIn(run).filter(({ request }) => request.type === 'move' && request.shard === shard);
 
-/** The handler that sent the message which this one got. */
-export function senderOf({ handlers }: Run, handler: Handler | undefined): Handler | undefined {
-  const { cause } = handler?.event ?? {};
-  return cause?.kind === 'deliver' ? handlers.find(({ n }) => n === eventOf(cause.sent)) : undefined;
-}
+export const isRestart = ({ isBoot, boot }: Handler): boolean => isBoot && boot > 1;
 
-export const isRestart = ({ event: { cause } }: Handler): boolean => cause.kind === 'start' && cause.boot > 1;
-
-export const isGroup = ({ nodes }: Run, name: NodeId | undefined): boolean =>
-  nodes.some(({ node, role }) => node === name && role === 'group');
+export const isGroup = (run: Run, node: NodeId | undefined): boolean => run.viewOf(node)?.role === 'group';
 
 export const serves = (status: GroupStatus | null, shard: string): boolean => status?.shards.includes(shard) ?? false;
 
@@ -89,7 +72,7 @@ export const holds = (status: GroupStatus | null, id: string, key: string): bool
 /** "c1 answered t1 with "aborted" in #9, on a message that g1 sent in #8." */
 export function howAnswered(run: Run, { id, answered, answer }: Exchange): string | undefined {
   if (answered === undefined) return undefined;
-  const source = senderOf(run, answered);
+  const source = run.senderOf(answered);
   const what = `${answered.node} answered ${id} with "${answer?.type}" in #${answered.n}`;
   if (source !== undefined) return `${what}, on a message that ${source.node} sent in #${source.n}.`;
   return `${what}, ${answered.timer === undefined ? 'without waiting for any message' : 'when its timer fired'}.`;

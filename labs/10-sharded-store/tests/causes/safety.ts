@@ -1,36 +1,37 @@
 /** The likely causes of `strictly-serializable`. A finding looks only at the transactions of the violation. */
-import { firstOf, type LikelyCause, mentions, showName } from '#course';
+import {
+  type AnomalyDetails,
+  anomalies,
+  causeOf,
+  firstOf,
+  type LikelyCause,
+  mentions,
+  type NodeId,
+  showName,
+} from '#course';
 import { keysOf } from '../worlds/requests.ts';
 import {
   arrivalsOf,
-  cause,
   departuresOf,
   type Exchange,
+  exchangeOf,
   exchangesIn,
-  finding,
-  groupFinding,
   type Handler,
   holds,
   howAnswered,
-  idsIn,
   isGroup,
   isRestart,
   movesOf,
   opsOf,
   type Run,
-  saying,
-  senderOf,
   serves,
-  subjectOf,
+  withGroups,
   writes,
 } from './run.ts';
 
-/** The transactions that the violation names, and that may have taken effect. */
-const suspectsIn = (run: Run): Exchange[] =>
-  exchangesIn(run).filter(({ id, answer }) => idsIn(run.because).includes(id) && answer?.type !== 'aborted');
-
-/** The last one that the violation names. In a duplicate write or an aborted read, that is the writer. */
-const writerIn = (run: Run) => exchangesIn(run).find(({ id }) => id === idsIn(run.because).at(-1));
+/** The transactions that the anomaly is about, and that may have taken effect. */
+const suspectsIn = (run: Run, { transactions }: AnomalyDetails): Exchange[] =>
+  exchangesIn(run).filter(({ id, answer }) => transactions.includes(id) && answer?.type !== 'aborted');
 
 /** Two suspects use the key, and at least one of them writes it. */
 interface Conflict {
@@ -40,13 +41,12 @@ interface Conflict {
   readonly shard: string;
 }
 
-/** Tries each conflict in both directions. If the violation names a key, then only those on that key. */
+/** Tries each conflict in both directions. If the anomaly concerns one key, then only those on that key. */
 const inConflicts = (look: (run: Run, conflict: Conflict) => string | undefined) =>
-  groupFinding((run) => {
-    const suspects = suspectsIn(run);
+  withGroups((run, anomaly: AnomalyDetails) => {
+    const suspects = suspectsIn(run, anomaly);
     const keys = [...new Set(suspects.flatMap(({ request }) => keysOf(request)))];
-    const named = keys.filter((key) => mentions(run.because, key));
-    const conflicts = (named.length > 0 ? named : keys).flatMap((key) => {
+    const conflicts = (anomaly.key === undefined ? keys : [anomaly.key]).flatMap((key) => {
       const users = suspects.filter(({ request }) => keysOf(request).includes(key));
       return users.flatMap((one) =>
         users
@@ -59,7 +59,7 @@ const inConflicts = (look: (run: Run, conflict: Conflict) => string | undefined)
 
 /** The handler that committed a transaction on one shard, in direct reply to the first message from its client. */
 function executionOf(run: Run, { shards, asked, answered, answer }: Exchange): Handler | undefined {
-  const source = answer?.type === 'committed' && shards.length === 1 ? senderOf(run, answered) : undefined;
+  const source = answer?.type === 'committed' && shards.length === 1 ? run.senderOf(answered) : undefined;
   // If an earlier owner got the request, the reply may be a remembered one.
   const first = run.handlers.find(
     ({ n, node, from, before }) =>
@@ -80,19 +80,18 @@ function missedValue(run: Run, { one, other, key }: Conflict): string | undefine
 
 // ── Who answered ────────────────────────────────────────────────────────────────────────────────────────────────────
 
-const earlyAnswer = finding((run) =>
-  firstOf(suspectsIn(run), (it) => {
+const earlyAnswer = (run: Run, anomaly: AnomalyDetails) =>
+  firstOf(suspectsIn(run, anomaly), (it) => {
     const { id, asked, answered, answer } = it;
     if (answer?.type !== 'committed') return undefined;
-    const last = senderOf(run, answered)?.n ?? answered?.n ?? 0;
+    const last = run.senderOf(answered)?.n ?? answered?.n ?? 0;
     const received = run.handlers.filter(({ n, from }) => n > asked.n && n <= last && from === asked.node);
-    if (received.some((handler) => (senderOf(run, handler)?.n ?? 0) >= asked.n)) return undefined;
+    if (received.some((handler) => (run.senderOf(handler)?.n ?? 0) >= asked.n)) return undefined;
     return `${howAnswered(run, it)} By #${last}, nothing that ${asked.node} sent for ${id} had reached a group.`;
-  }),
-);
+  });
 
-const wrongOwner = groupFinding((run) =>
-  firstOf(suspectsIn(run), (it) => {
+const wrongOwner = withGroups((run, anomaly: AnomalyDetails) =>
+  firstOf(suspectsIn(run, anomaly), (it) => {
     const [shard = ''] = it.shards;
     const execution = executionOf(run, it);
     if (execution === undefined) return undefined;
@@ -122,14 +121,14 @@ function leadingTo(run: Run, asked: Handler, answered: Handler): Handler[] {
   for (const handler of run.handlers.toReversed()) {
     if (handler.n < asked.n || handler.n > (latest.get(handler.node) ?? 0)) continue;
     found.push(handler);
-    const sender = senderOf(run, handler);
+    const sender = run.senderOf(handler);
     if (sender !== undefined) latest.set(sender.node, Math.max(sender.n, latest.get(sender.node) ?? 0));
   }
   return found;
 }
 
-const ownerUnheard = groupFinding((run) =>
-  firstOf(suspectsIn(run), ({ id, shards, asked, answered, answer }) => {
+const ownerUnheard = withGroups((run, anomaly: AnomalyDetails) =>
+  firstOf(suspectsIn(run, anomaly), ({ id, shards, asked, answered, answer }) => {
     if (answered === undefined || answer?.type !== 'committed') return undefined;
     const statuses = leadingTo(run, asked, answered).flatMap(({ before, after }) => [before, after]);
     const shard = shards.find((it) => !statuses.some((status) => serves(status, it)));
@@ -205,7 +204,7 @@ const missingWrite = inConflicts((run, conflict) => {
   const miss = `${other.id}, which began later, did not find ${value} in ${showName(key)}`;
   const facts = `${done.node} ${deed} in #${done.n}${onTick}, but ${miss}.`;
 
-  const isBetween = ({ n }: Handler) => n > done.n && n < (senderOf(run, other.answered)?.n ?? 0);
+  const isBetween = ({ n }: Handler) => n > done.n && n < (run.senderOf(other.answered)?.n ?? 0);
   const arrivals = arrivalsOf(run, shard);
   const arrival = arrivals.findLast(isBetween);
   if (arrival !== undefined && !departuresOf(run, shard).some(isBetween) && serves(done.after, shard))
@@ -222,9 +221,9 @@ const missingWrite = inConflicts((run, conflict) => {
   return copy ? `${facts} In between, the message that had brought the shard in #${n} came again (#${copy.n}).` : facts;
 });
 
-const lastCopy = groupFinding((run) => {
-  const loss = [run.second, run.first].find((it) => isGroup(run, it?.node));
-  const [, shard = ''] = /to "?(\w)\//.exec(run.because) ?? [];
+export function lastCopy(run: Run, { key, group }: { key: string; group: NodeId }): string | undefined {
+  const loss = [run.second, run.first].find((it) => it?.node === group);
+  const shard = key.charAt(0);
   if (loss === undefined) return undefined;
   const { node, n, from } = loss;
   if (isRestart(loss)) return `${node} restored a snapshot with that value in #${n}, but its next snapshot lacks it.`;
@@ -232,31 +231,29 @@ const lastCopy = groupFinding((run) => {
   if (left === loss)
     return `The value left ${node}'s snapshot in #${n}, when it gave up shard ${shard}. No other snapshot had it then.`;
   if (left === undefined || arrivalsOf(run, shard).some((it) => it.n > left.n)) return undefined;
-  const why = from === undefined ? 'on a tick' : `on a message that ${from} sent in #${senderOf(run, loss)?.n}`;
+  const why = from === undefined ? 'on a tick' : `on a message that ${from} sent in #${run.senderOf(loss)?.n}`;
   return (
     `${node} gave up shard ${shard} in #${left.n}, and no group has begun to serve it since. Its last copy of the ` +
     `value went in #${n}, ${why}.`
   );
-});
+}
 
 // ── Writes that should not be there ─────────────────────────────────────────────────────────────────────────────────
 
 /** Whether, since the writer's request, a timer or a tick has sent anything, or a message has arrived twice. */
-function mayHaveRepeated(run: Run): boolean {
-  const since = run.handlers.filter(({ n }) => n > (writerIn(run)?.asked.n ?? 0));
+function mayHaveRepeated(run: Run, { writer }: AnomalyDetails): boolean {
+  const requested = exchangeOf(run, writer)?.asked.n ?? 0;
+  const since = run.handlers.filter(({ n }) => n > requested);
   const sends = since.flatMap(({ node, event: { cause } }) => (cause.kind === 'deliver' ? node + cause.sent : []));
   return since.some((it) => it.timer !== undefined && it.sends.length > 0) || new Set(sends).size < sends.length;
 }
 
 const NO_REPEATS = 'After the write was requested, nothing was sent on a timer, and no message arrived twice.';
 
-/** "a" in "t2 saw a/x = [v1]" */
-const shardSeenIn = ({ because }: Run): string => /saw "?(\w)\//.exec(because)?.[1] ?? '';
-
-const changesSinceRequest = groupFinding((run) => {
-  const writer = writerIn(run);
-  if (writer === undefined || !mayHaveRepeated(run)) return undefined;
-  const shard = shardSeenIn(run);
+function changesSinceRequest(run: Run, anomaly: AnomalyDetails): string | undefined {
+  const writer = exchangeOf(run, anomaly.writer);
+  if (writer === undefined || !mayHaveRepeated(run, anomaly)) return undefined;
+  const shard = anomaly.key?.charAt(0) ?? '';
   const isBetween = ({ n }: Handler) => n > writer.asked.n && n < (run.second?.n ?? 0);
   const arrival = arrivalsOf(run, shard).find((it) => isBetween(it) && !isRestart(it));
   const restart = run.handlers.find((it) => isBetween(it) && isRestart(it) && serves(it.after, shard));
@@ -269,100 +266,97 @@ const changesSinceRequest = groupFinding((run) => {
     `After ${writer.id} was requested, ${changes.join(', and ')}. If a message about ${writer.id} came again ` +
     'later, check that it was not taken for a new one.'
   );
-});
+}
 
-const abortNotFinal = finding((run) => {
-  const writer = writerIn(run);
+function abortNotFinal(run: Run, anomaly: AnomalyDetails): string | undefined {
+  const writer = exchangeOf(run, anomaly.writer);
   if (writer === undefined) return undefined;
   const how = howAnswered(run, writer);
-  const source = senderOf(run, writer.answered);
+  const source = run.senderOf(writer.answered);
   if (writer.answered?.timer !== undefined) return `${how} Silence does not show that ${writer.id} has had no effect.`;
   if (source && isGroup(run, source.node) && !writer.shards.some((shard) => serves(source.before, shard)))
     return `${how} ${source.node} served none of the shards of ${writer.id} then.`;
   return `${how} That is right only if no group has applied ${writer.id}, and no later message can make one do so.`;
-});
+}
 
-const valueOfOtherKey = finding((run) => {
-  const [, value] = /nobody had appended (\S+) to/.exec(run.because) ?? [];
-  const reader = subjectOf(run);
+function valueOfOtherKey(run: Run, { value, result }: AnomalyDetails): string | undefined {
+  const reader = exchangeOf(run, result?.transaction);
   const appends = exchangesIn(run).flatMap(opsOf);
   const keys = appends.filter((op) => op.type === 'append' && op.value === value).map(({ key }) => key);
   const key = reader && keysOf(reader.request).find((it) => keys.includes(it));
   if (key === undefined) return undefined;
   const found = `${value} belongs to ${showName(key)}, which ${reader?.id} also uses.`;
   return `${found} Check that each result goes with its own op, and each op with its own key.`;
-});
+}
 
 /** Compares a wrong result with that of the transaction's previous op on the same key. */
-const ownWriteMisapplied = finding((run) => {
-  const reader = subjectOf(run);
-  if (reader?.answer?.type !== 'committed') return undefined;
+function ownWriteMisapplied(run: Run, { result }: AnomalyDetails): string | undefined {
+  const reader = exchangeOf(run, result?.transaction);
+  if (reader?.answer?.type !== 'committed' || result?.index === undefined) return undefined;
   const { results } = reader.answer;
   const ops = opsOf(reader);
-  const place = Number(/op (\d+) of/.exec(run.because)?.[1]) - 1;
-  const previous = ops.findLastIndex(({ key }, i) => i < place && key === ops[place]?.key);
+  const { index } = result;
+  const previous = ops.findLastIndex(({ key }, i) => i < index && key === ops[index]?.key);
   const [op, before] = [ops[previous], results[previous]];
   if (op === undefined || before === undefined || op.type === 'get') return undefined;
-  const returned = (list: readonly string[]) => JSON.stringify(list) === JSON.stringify(results[place]);
+  const returned = (list: readonly string[]) => JSON.stringify(list) === JSON.stringify(results[index]);
   const write = `the ${op.type} in op ${previous + 1}`;
-  if (returned(before)) return `Op ${place + 1} found the list from before ${write}. It must see that write.`;
+  if (returned(before)) return `Op ${index + 1} found the list from before ${write}. It must see that write.`;
   if (op.type !== 'append' || !returned([op.value, ...before])) return undefined;
   return `After ${write}, ${op.value} is at the front of the list. An append must add its value at the end.`;
-});
+}
 
-/** For the anomalies in which each result is possible on its own, but no order explains them all. */
 const ofOrder = [earlyAnswer, wrongOwner, ownerUnheard, lockLostInFailover, lockLeftBehind, lockIgnored, missingWrite];
 
-export const safetyCauses: readonly LikelyCause[] = [
-  ...saying(
-    ['never asked', 'two different answers', 'cannot be'],
-    'A client must output one answer for each request, with the id and the kind of the request that is open. A reply ' +
-      'may be a copy, or belong to an earlier request.',
+const { wrongResult, wrongResultOrDirtyWrite, garbageRead, abortedRead, duplicateWrite, futureRead } = anomalies;
+const { nonRepeatableRead, dirtyWrite, lostUpdateBetweenOps, intermediateRead, fracturedRead } = anomalies;
+
+const betweenOps = [nonRepeatableRead, dirtyWrite, lostUpdateBetweenOps];
+const skews = [anomalies.writeSkew, anomalies.longFork, anomalies.readOnlyAnomaly];
+/** For the anomalies in which each result is possible on its own, but no order explains them all. */
+const withoutValidOrder = [
+  ...betweenOps,
+  ...skews,
+  intermediateRead,
+  fracturedRead,
+  anomalies.staleRead,
+  anomalies.lostUpdate,
+  anomalies.incompatibleOrder,
+  anomalies.circularInformationFlow,
+  anomalies.noSerialOrder,
+];
+
+const hasNoRepeats = (run: Run, anomaly: AnomalyDetails): boolean => !mayHaveRepeated(run, anomaly);
+
+export const anomalyCauses: readonly LikelyCause[] = [
+  causeOf([wrongResult, wrongResultOrDirtyWrite, garbageRead], earlyAnswer),
+  causeOf(wrongResult, ownWriteMisapplied),
+  causeOf(garbageRead, valueOfOtherKey),
+  causeOf([duplicateWrite, futureRead], withGroups(changesSinceRequest)),
+  causeOf(
+    [duplicateWrite, futureRead],
+    'Check that no retry, and no copy of a message, can make a group apply a transaction again.',
+    { if: mayHaveRepeated },
   ),
-  ...saying(['Wrong result'], earlyAnswer, ownWriteMisapplied),
-  ...saying(['Garbage read'], earlyAnswer, valueOfOtherKey),
-  ...saying(
-    ['Duplicate write', 'Future read'],
-    changesSinceRequest,
-    cause({
-      if: mayHaveRepeated,
-      text: 'Check that no retry, and no copy of a message, can make a group apply a transaction again.',
-    }),
+  causeOf(
+    futureRead,
+    `${NO_REPEATS} Check that a result is the list from before its op, and that no later op or \`push\` changes it.`,
+    { if: hasNoRepeats },
   ),
-  ...saying(
-    ['Future read'],
-    cause({
-      if: (run) => !mayHaveRepeated(run),
-      text:
-        `${NO_REPEATS} Check that a result is the list from before its op, and that no later op or \`push\` ` +
-        'changes it.',
-    }),
-  ),
-  ...saying(
-    ['only once'],
-    cause({
-      if: (run) => !mayHaveRepeated(run),
-      text: `${NO_REPEATS} Look for two places that both apply the ops.`,
-    }),
-  ),
-  ...saying(['Lost data'], lastCopy),
-  ...saying(['Aborted read'], abortNotFinal),
-  ...saying(
-    ['Non-repeatable read', 'Dirty write', 'read it, and before'],
-    ...ofOrder,
+  causeOf(duplicateWrite, `${NO_REPEATS} Look for two places that both apply the ops.`, { if: hasNoRepeats }),
+  causeOf(abortedRead, abortNotFinal),
+  ...ofOrder.map((find) => causeOf(withoutValidOrder, find)),
+  causeOf([fracturedRead, ...skews], readUnlocked),
+  causeOf(
+    betweenOps,
     "From a transaction's first op on a key to its last, nobody else may change what it finds there.",
   ),
-  ...saying(
-    ['Intermediate read'],
-    ...ofOrder,
+  causeOf(
+    intermediateRead,
     'If a transaction appends to a key more than once, all of its values must be stored, and become visible together.',
   ),
-  ...saying(['Fractured read'], ...ofOrder, readUnlocked),
-  ...saying(
-    ['Write skew', 'Long fork', 'Read-only anomaly'],
-    ...ofOrder,
-    readUnlocked,
+  causeOf(
+    skews,
     'What a transaction has read must stay unchanged until it has all of its keys, even if it never writes that key.',
   ),
-  ...ofOrder,
 ];

@@ -2,7 +2,7 @@
  * A store that has lost a shard gives no wrong answer, because it gives none. Its clients cannot tell that from a
  * deadlock, but its snapshots can: after a deadlock, they still contain the data.
  */
-import { type Facts, type Json, type NodeId, type Ref, showName, typed, Violation } from '#course';
+import { type Facts, type Json, type NodeId, type Ref, typed, Violation } from '#course';
 import type { Part, StoreTypes } from '../protocol.ts';
 import { attemptIn, isSuccess, shardsIn } from '../worlds/requests.ts';
 import {
@@ -10,6 +10,7 @@ import {
   goalOf,
   type History,
   judgeHistory,
+  losesData,
   noteAnswer,
   noteRequest,
   serializabilityRule,
@@ -48,7 +49,7 @@ interface Append {
 const contains = (data: unknown, value: string): boolean =>
   JSON.stringify(data)
     .split(value)
-    .some((rest, place) => place > 0 && !/^\d/.test(rest));
+    .some((rest, index) => index > 0 && !/^\d/.test(rest));
 
 function mayDeleteAfter({ request, answered }: Call, key: string, moment: number): boolean {
   if (request.type === 'move' || !request.ops.some((op) => op.type === 'delete' && op.key === key)) return false;
@@ -94,18 +95,18 @@ function lossOf(value: string, { calls, snapshots, carried }: Stored): Snapshot 
 
 /** The shard was still served, or the snapshot did not shrink. So the value may only have changed its form. */
 function mayBeEncoded(shard: string, loss: Snapshot, { snapshots, served }: Stored): boolean {
-  const place = snapshots.indexOf(loss);
-  const listsSince = [...snapshots.slice(place + 1).map((later) => later.served), ...Object.values(served)];
+  const index = snapshots.indexOf(loss);
+  const listsSince = [...snapshots.slice(index + 1).map((later) => later.served), ...Object.values(served)];
   if (listsSince.some((shards) => shards.includes(shard))) return true;
   // it had the value
-  const before = snapshots.slice(0, place).findLast(({ group }) => group === loss.group) as Snapshot;
+  const before = snapshots.slice(0, index).findLast(({ group }) => group === loss.group) as Snapshot;
   return JSON.stringify(loss.content).length >= JSON.stringify(before.content).length;
 }
 
 /** The value left along with its shard, or was still being sent. So it may be in a field that no snapshot covers. */
 function mayBeInTransfer(shard: string, value: string, loss: Snapshot, { snapshots, sent }: Stored): boolean {
-  const place = snapshots.indexOf(loss);
-  return loss.served.includes(shard) || sent.some((it) => it.snapshots >= place && contains(it.message, value));
+  const index = snapshots.indexOf(loss);
+  return loss.served.includes(shard) || sent.some((it) => it.snapshots >= index && contains(it.message, value));
 }
 
 function lostWrite(state: Stored, hasFailovers: boolean): Violation | undefined {
@@ -114,10 +115,13 @@ function lostWrite(state: Stored, hasFailovers: boolean): Violation | undefined 
     const shard = key.charAt(0);
     if (loss === undefined || mayBeEncoded(shard, loss, state)) continue;
     if (!hasFailovers && mayBeInTransfer(shard, value, loss, state)) continue;
-    const because =
-      `Lost data: ${id} committed ${value} to ${showName(key)}, but ${loss.group} dropped the last copy. ` +
-      "No group's snapshot contains it any more.";
-    return new Violation({ facts: [Math.min(ref, loss.ref), Math.max(ref, loss.ref)] }, because);
+    return new Violation(
+      {
+        facts: [Math.min(ref, loss.ref), Math.max(ref, loss.ref)],
+        subject: { kind: 'write', in: loss.ref },
+      },
+      losesData({ id, value, key, group: loss.group }),
+    );
   }
   return undefined;
 }
@@ -135,6 +139,7 @@ export function safetyIn(part: Part, takesSnapshots: boolean) {
     ...serializabilityRule,
     ...goalOf({}),
     kind: 'always',
+    // Only once a wait has timed out: `lostWrite` takes an open request for a stuck one, so no model check may use this.
     judgesStuckRuns: true,
     initial: () => ({ calls: [], moments: 0, snapshots: [], served: {}, carried: {}, sent: [] }),
     on: {

@@ -1,6 +1,18 @@
 /** The rules about what an operator sees of a move: where the shard is served, and who still stores it. */
-import { type Json, type NodeId, Overdue, own, type Ref, sharedOptions, typed, Violation } from '#course';
-import { freeingCauses, placementCauses } from '../causes/progress.ts';
+import {
+  causeOf,
+  type Json,
+  type NodeId,
+  Overdue,
+  own,
+  type Ref,
+  sharedOptions,
+  typed,
+  Violation,
+  violationKind,
+} from '#course';
+import { keptCopy, missingArrival, wrongArrival } from '../causes/moves.ts';
+import { ownersOf, type Run, withGroups } from '../causes/run.ts';
 import type { StoreTypes } from '../protocol.ts';
 
 const { property } = typed<StoreTypes>();
@@ -14,6 +26,22 @@ interface Placement {
   isMoveOpen: boolean;
 }
 
+interface Misplaced {
+  readonly shard: string;
+  /** Where it belongs. */
+  readonly owner: NodeId;
+}
+
+const servesForeignShard = violationKind(
+  ({ node, shard, owner }: Misplaced & { readonly node: NodeId }) =>
+    `${node} began to serve shard ${shard}, which belongs at ${owner}.`,
+);
+
+const endsMisplaced = violationKind(
+  ({ shard, owner, servedBy }: Misplaced & { readonly servedBy: readonly NodeId[] }) =>
+    `Shard ${shard} belongs at ${owner}, but is served by ${servedBy.join(' and ') || 'no group'}.`,
+);
+
 export const shardsPlaced = property<{ [shard: string]: Placement }>({
   id: 'shards-placed',
   class: 'liveness',
@@ -21,7 +49,7 @@ export const shardsPlaced = property<{ [shard: string]: Placement }>({
   rule: 'A shard goes only where it is asked to, and ends up served by its last destination alone.',
   source: 'Corbett et al. 2012, §2.2',
   lecture: 'moving-a-shard',
-  cause: placementCauses,
+  cause: [causeOf(servesForeignShard, withGroups(wrongArrival)), causeOf(endsMisplaced, withGroups(missingArrival))],
   initial(context) {
     const placementAt = (group: NodeId) => ({ path: [{ group }], reached: 0, servedBy: [], isMoveOpen: false });
     const owners = Object.entries(sharedOptions(context).owners);
@@ -50,13 +78,15 @@ export const shardsPlaced = property<{ [shard: string]: Placement }>({
         if (serves === servedBy.includes(node)) continue;
         placement.servedBy = serves ? [...servedBy, node] : servedBy.filter((other) => other !== node);
         if (!serves) continue;
-        placement.reached = path.findIndex(({ group }, place) => place >= reached && group === node);
+        placement.reached = path.findIndex(({ group }, index) => index >= reached && group === node);
         if (placement.reached >= 0) continue;
-        const last = path.at(-1);
-        return new Violation(
-          { facts: [last?.ref ?? ref, ref] },
-          `${node} began to serve shard ${shard}, which belongs at ${last?.group}.`,
-        );
+        const { group: owner = '', ref: asked = ref } = path.at(-1) ?? {};
+        const subject = {
+          kind: 'status',
+          path: ['shards', after?.shards.indexOf(shard) ?? 0],
+          expected: { isNot: shard },
+        } as const;
+        return new Violation({ facts: [asked, ref], subject }, servesForeignShard({ node, shard, owner }));
       }
       return shards;
     },
@@ -66,14 +96,13 @@ export const shardsPlaced = property<{ [shard: string]: Placement }>({
       const { group = '', ref } = path.at(-1) ?? {};
       // If a move is still open, `answered` explains that better.
       if (isMoveOpen || (servedBy.length === 1 && servedBy[0] === group)) continue;
-      const because = `Shard ${shard} belongs at ${group}, but is served by ${servedBy.join(' and ') || 'no group'}.`;
+      // Once the shard has arrived, it is the others that have to act.
+      const awaited = servedBy.includes(group)
+        ? { nodes: servedBy.filter((other) => other !== group), must: `stop serving shard ${shard}` }
+        : { nodes: [group], must: `be the only owner of shard ${shard}` };
       return new Overdue(
-        {
-          nodes: [group],
-          must: `be the only owner of shard ${shard}`,
-          since: ref ?? 'start',
-        },
-        because,
+        { ...awaited, absent: { kind: 'status' }, since: ref ?? 'start' },
+        endsMisplaced({ shard, owner: group, servedBy }),
       );
     }
     return undefined;
@@ -91,7 +120,10 @@ export const dataFreed = property<{ snapshot: Json; since: Ref }>({
   rule: "In the end, a former owner's snapshot no longer contains the data of a shard that has left.",
   source: "the first challenge of MIT's sharding lab",
   lecture: 'moving-a-shard',
-  cause: freeingCauses,
+  cause: [
+    { if: (run: Run) => ownersOf(run, 'a').includes('g2'), text: 'g2 still lists shard a in its status.' },
+    withGroups(keptCopy),
+  ],
   initial: () => ({ snapshot: null, since: 0 }),
   on: {
     request: (state, { request, ref }) => (request.type === 'move' ? { ...state, since: ref } : state),
@@ -101,6 +133,9 @@ export const dataFreed = property<{ snapshot: Json; since: Ref }>({
     const [value] = JSON.stringify(snapshot).match(`${PAYLOAD}\\d+`) ?? [];
     if (value === undefined) return undefined;
     const because = `At the end, g2's snapshot still contains ${value}, a value of shard a.`;
-    return new Overdue({ nodes: ['g2'], must: 'free the data', since }, because);
+    return new Overdue(
+      { nodes: ['g2'], must: 'free the data', absent: { kind: 'write', pattern: { kind: 'set' } }, since },
+      because,
+    );
   },
 });

@@ -1,11 +1,25 @@
 /** The rules that keep a store from being safe by doing nothing. */
-import type { Facts, Fold, Micros, NodeId, Ref, Rule } from '#course';
-import { millisBetween, Overdue, sharedOptions, showName, typed, Violation } from '#course';
+import {
+  causeOf,
+  type Facts,
+  type Fold,
+  type Micros,
+  millisBetween,
+  type NodeId,
+  Overdue,
+  type Ref,
+  type Rule,
+  sharedOptions,
+  showName,
+  typed,
+  Violation,
+  violationKind,
+} from '#course';
 import type { ClientRequest } from '../../messages.ts';
-import { earlyUnknownCauses, independenceCauses, needlessAbortCauses, stuckCauses } from '../causes/progress.ts';
+import { failedAttempt, independenceCauses, stuckCauses } from '../causes/progress.ts';
 import type { StoreTypes } from '../protocol.ts';
-import { ATTEMPTS_MAX, attemptIn, isSuccess } from '../worlds/requests.ts';
-import { locksInTheWay, type Statuses, whoWaits } from './waits.ts';
+import { ATTEMPTS_MAX, attemptIn, isSuccess, successOf } from '../worlds/requests.ts';
+import { keepsFailing, locksInTheWay, neverAnswers, obstaclesTo, type Statuses } from './waits.ts';
 
 const { property } = typed<StoreTypes>();
 
@@ -75,6 +89,10 @@ function calls(judge?: (call: Call, fact: Answered, state: Calls) => Violation |
   };
 }
 
+const givesUpEarly = violationKind(
+  ({ client, id }: { client: NodeId; id: string }) => `${client} gave up on ${id} after less than ${PATIENCE} periods.`,
+);
+
 export const answered = property<Calls>({
   id: 'answered',
   class: 'liveness',
@@ -84,20 +102,27 @@ export const answered = property<Calls>({
     'request is at least 20 periods old.',
   source: 'Gray and Lamport 2006, §2',
   lecture: 'retries',
-  cause: [...earlyUnknownCauses, ...stuckCauses],
+  cause: [
+    causeOf(
+      givesUpEarly,
+      'A client must keep trying before it answers "unknown". If its request has already run, a retry fetches the answer.',
+    ),
+    ...stuckCauses,
+  ],
   ...calls(({ request, ref, at }, fact, { period }) => {
     if (fact.value.type !== 'unknown' || millisBetween(at, fact.at) > (PATIENCE - 0.01) * period) return undefined;
-    return new Violation(
-      { facts: [ref, fact.ref] },
-      `${fact.node} gave up on ${request.id} after less than ${PATIENCE} periods.`,
-    );
+    const evidence = { facts: [ref, fact.ref], subject: { kind: 'output' } } as const;
+    return new Violation(evidence, givesUpEarly({ client: fact.node, id: request.id }));
   }),
   missing({ open, statuses }) {
     const [oldest] = Object.entries(open).sort(([, a], [, b]) => a.ref - b.ref);
     if (oldest === undefined) return undefined;
-    const [node, { request, ref }] = oldest;
-    const because = `${node} never answered ${request.id}. ${whoWaits(request, statuses)}`.trim();
-    return new Overdue({ nodes: [node], must: `answer ${request.id}`, since: ref }, because);
+    const [client, { request, ref }] = oldest;
+    const { id } = request;
+    return new Overdue(
+      { nodes: [client], must: `answer ${id}`, absent: { kind: 'output', pattern: { id } }, since: ref },
+      neverAnswers({ client, request, first: id, obstacles: obstaclesTo(request, statuses) }),
+    );
   },
 });
 
@@ -113,20 +138,31 @@ export const succeedsAlone = property<Calls>({
   cause: stuckCauses,
   // The tests make further attempts only at requests that run alone.
   ...calls(({ request, ref }, fact, state) => {
-    const { first, attempt } = attemptIn(request.id);
-    if (attempt < ATTEMPTS_MAX || isSuccess(fact.value)) return undefined;
-    const why = whoWaits(request, state.statuses, false);
-    const because = `${first} ran alone, but failed ${attempt} times in a row. ${why}`.trim();
+    if (attemptIn(request.id).attempt < ATTEMPTS_MAX || isSuccess(fact.value)) return undefined;
+    const description = keepsFailing({
+      client: fact.node,
+      request,
+      obstacles: obstaclesTo(request, state.statuses, false),
+    });
     const [lock] = locksInTheWay(request, state.statuses);
     if (lock !== undefined) {
       // How the lock was taken explains more than the attempts that ran into it.
       const since = lockedSince(state, lock.node, lock.holder) ?? ref;
-      return new Overdue({ nodes: [lock.node], must: `release the lock of ${showName(lock.holder)}`, since }, because);
+      const must = `release the lock of ${showName(lock.holder)}`;
+      return new Overdue({ nodes: [lock.node], must, absent: { kind: 'status' }, since }, description);
     }
-    return new Overdue({ nodes: [fact.node], must: `complete ${request.id}`, since: ref, until: fact.ref }, because);
+    const absent = { kind: 'output', pattern: successOf(request) } as const;
+    return new Overdue(
+      { nodes: [fact.node], must: `complete ${request.id}`, absent, since: ref, until: fact.ref },
+      description,
+    );
   }),
   ...someSuccess,
 });
+
+const abortsNeedlessly = violationKind(
+  ({ id }: { id: string }) => `${id} had its shards to itself, but did not commit.`,
+);
 
 /** Only for worlds without conflicts, moves or faults. */
 export const noNeedlessAborts = property<Calls>({
@@ -136,10 +172,11 @@ export const noNeedlessAborts = property<Calls>({
   rule: 'Without faults or moves, a transaction that has its shards to itself commits at the first attempt.',
   source: 'Gray and Lamport 2006, §2, non-triviality',
   lecture: 'locks',
-  cause: needlessAbortCauses,
+  cause: [causeOf(abortsNeedlessly, failedAttempt)],
   ...calls(({ request, ref }, fact) => {
     if (isSuccess(fact.value)) return undefined;
-    return new Violation({ facts: [ref, fact.ref] }, `${request.id} had its shards to itself, but did not commit.`);
+    const subject = { kind: 'output', path: ['type'], expected: { is: 'committed' } } as const;
+    return new Violation({ facts: [ref, fact.ref], subject }, abortsNeedlessly({ id: request.id }));
   }),
   ...someSuccess,
 });

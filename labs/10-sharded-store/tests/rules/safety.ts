@@ -1,17 +1,22 @@
 /** The lab's one guarantee. Here it is judged on the clients' requests and answers; see also `durability.ts`. */
 import {
+  type AnomalyDetails,
+  causeOf,
   checkStrictlySerializable,
   type Facts,
   type NodeId,
   type Ref,
   type Rule,
+  type Subject,
   showName,
   type Transaction,
   typed,
   Violation,
+  violationKind,
 } from '#course';
 import type { Answer, ClientRequest } from '../../messages.ts';
-import { safetyCauses } from '../causes/safety.ts';
+import { withGroups } from '../causes/run.ts';
+import { anomalyCauses, lastCopy } from '../causes/safety.ts';
 import type { StoreTypes } from '../protocol.ts';
 import { isSuccess, shardsIn } from '../worlds/requests.ts';
 
@@ -49,10 +54,50 @@ export function judgeHistory({ calls }: History) {
     const { asked, answered = asked } = calls.find(({ request }) => request.id === name) as Call; // it came from there
     return answer === undefined ? asked.ref : answered.ref;
   });
-  return new Violation({ facts: [Math.min(...refs), Math.max(...refs)], drawing: result.cycle }, result.because);
+  const { description, cycle } = result;
+  const subject = subjectOf(description.kind.detailsOf(description) as AnomalyDetails, calls); // it is an anomaly
+  return new Violation({ facts: [Math.min(...refs), Math.max(...refs)], subject, drawing: cycle }, description);
 }
 
-const answersMove = ({ type }: Answer): boolean => type === 'moved' || type === 'refused';
+/** The result that is wrong. If no single one is, the last of these transactions should not have committed as it did. */
+function subjectOf({ transactions, result }: AnomalyDetails, calls: readonly Call[]): Subject {
+  const names = result === undefined ? transactions : [result.transaction];
+  const commits = calls.flatMap(({ request, answered }) =>
+    names.includes(request.id) && answered?.answer.type === 'committed' ? answered.ref : [],
+  );
+  const path = result?.index === undefined ? ['results'] : ['results', result.index];
+  return {
+    kind: 'output',
+    in: Math.max(0, ...commits),
+    path,
+    ...(result?.expected && { expected: { is: result.expected } }),
+  };
+}
+
+interface Answered {
+  readonly node: NodeId;
+  readonly id: string;
+}
+
+const answersUnasked = violationKind(
+  ({ node, id }: Answered) => `${node} answered ${showName(id)}, which it was never asked.`,
+);
+const answersTwice = violationKind(
+  ({ node, id }: Answered) => `${node} gave two different answers to ${showName(id)}.`,
+);
+const answersOtherType = violationKind(
+  ({ request, answer }: { readonly request: ClientRequest; readonly answer: Answer }) =>
+    `${showName(request.id)} is a ${request.type}, so its answer cannot be "${answer.type}".`,
+);
+
+/** `durability.ts` finds this. */
+export const losesData = violationKind(
+  ({ id, value, key, group }: { id: string; value: string; key: string; group: NodeId }) =>
+    `Lost data: ${id} committed ${value} to ${showName(key)}, but ${group} dropped the last copy. ` +
+    "No group's snapshot contains it any more.",
+);
+
+const answersTo = { move: ['moved', 'refused'], transaction: ['committed', 'aborted', 'unknown'] };
 
 export function noteRequest<S extends History>(history: S, { node, request, ref }: Facts<StoreTypes>['request']): S {
   history.calls.push({ node, request, asked: { at: history.moments++, ref } });
@@ -61,20 +106,19 @@ export function noteRequest<S extends History>(history: S, { node, request, ref 
 
 export function noteAnswer<S extends History>(history: S, fact: Facts<StoreTypes>['output']): S | Violation {
   const { node, value: answer, ref } = fact;
-  const id = showName(answer.id);
-  const call = history.calls.findLast((it) => it.request.id === answer.id && it.node === node);
-  if (call === undefined) return new Violation({ facts: [ref] }, `${node} answered ${id}, which it was never asked.`);
+  const { id } = answer;
+  const call = history.calls.findLast((it) => it.request.id === id && it.node === node);
+  if (call === undefined)
+    return new Violation({ facts: [ref], subject: { kind: 'output', path: ['id'] } }, answersUnasked({ node, id }));
   const { request, asked, answered } = call;
-  if (answersMove(answer) !== (request.type === 'move'))
-    return new Violation(
-      { facts: [asked.ref, ref] },
-      `${id} is a ${request.type}, so its answer cannot be "${answer.type}".`,
-    );
+  if (!answersTo[request.type].includes(answer.type)) {
+    const subject = { kind: 'output', path: ['type'], expected: { oneOf: answersTo[request.type] } } as const;
+    return new Violation({ facts: [asked.ref, ref], subject }, answersOtherType({ request, answer }));
+  }
   if (answered !== undefined) {
     const agrees = answered.answer.type === 'unknown' || JSON.stringify(answered.answer) === JSON.stringify(answer);
-    return agrees
-      ? history
-      : new Violation({ facts: [answered.ref, ref] }, `${node} gave two different answers to ${id}.`);
+    if (agrees) return history;
+    return new Violation({ facts: [answered.ref, ref], subject: { kind: 'output' } }, answersTwice({ node, id }));
   }
   call.answered = { at: history.moments++, ref, answer };
   const found = history.calls.length <= SHORT_HISTORY ? judgeHistory(history) : undefined;
@@ -90,7 +134,15 @@ export const serializabilityRule: Rule = {
     'An aborted one never does.',
   source: 'Papadimitriou 1979; Herlihy and Wing 1990, §3.3',
   lecture: 'strict-serializability',
-  cause: safetyCauses,
+  cause: [
+    causeOf<unknown>(
+      [answersUnasked, answersTwice, answersOtherType],
+      'A client must output one answer for each request, with the id and the kind of the request that is open. A reply ' +
+        'may be a copy, or belong to an earlier request.',
+    ),
+    causeOf(losesData, withGroups(lastCopy)),
+    ...anomalyCauses,
+  ],
 };
 
 export const strictlySerializable = typed<StoreTypes>().property<History>({

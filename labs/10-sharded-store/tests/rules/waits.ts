@@ -1,11 +1,50 @@
-/** Says who waits for whom, from the statuses that the groups report. No verdict depends on it. */
-import { type NodeId, showName } from '#course';
+/** The ways in which a request gets stuck, and who waits for whom according to the groups. No verdict depends on that. */
+import { type NodeId, showName, violationKind } from '#course';
 import type { ClientRequest, GroupStatus } from '../../messages.ts';
-import { attemptIn, keysOf, shardsIn } from '../worlds/requests.ts';
+import { attemptIn, keysOf, shardsIn, successOf } from '../worlds/requests.ts';
 
 export type Statuses = { [node: NodeId]: GroupStatus | null };
 
 type Wait = { readonly node: NodeId; readonly waiter: string; readonly on: string };
+
+type Lock = { readonly node: NodeId; readonly key: string; readonly holder: string };
+
+/** Why a request is stuck, or keeps failing, as far as the statuses say. */
+export interface Obstacles {
+  /** The shards that it needs, and that no group serves. */
+  readonly unserved: readonly string[];
+  readonly locks: readonly Lock[];
+  readonly waits: readonly Wait[];
+  /** Then `waits` is the cycle, and nothing else is listed. */
+  readonly isDeadlock: boolean;
+}
+
+export interface Stuck {
+  readonly client: NodeId;
+  readonly request: ClientRequest;
+  readonly obstacles?: Obstacles;
+}
+
+/** `first`: the id of an earlier request that may be the one that hangs, or else this one's. */
+export const neverAnswers = violationKind(
+  ({ client, request: { id }, first, obstacles }: Stuck & { readonly first: string }) => {
+    const what = first === id ? `never answered ${id}` : `did not answer all requests from ${first} to ${id}`;
+    return `${client} ${what}. ${showObstacles(obstacles)}`.trim();
+  },
+);
+
+export const neverSucceeds = violationKind(({ client, request, obstacles }: Stuck) => {
+  const what = `never answered ${request.id}, or any later attempt at it, with "${successOf(request).type}"`;
+  return `${client} ${what}. ${showObstacles(obstacles)}`.trim();
+});
+
+/** `request` is the last attempt. */
+export const keepsFailing = violationKind(({ request, obstacles }: Stuck) => {
+  const { first, attempt } = attemptIn(request.id);
+  return `${first} ran alone, but failed ${attempt} times in a row. ${showObstacles(obstacles)}`.trim();
+});
+
+export const stuckKinds = [neverAnswers, neverSucceeds, keepsFailing];
 
 /** How many waits, and how many locks, are named. */
 const NAMED_MAX = 4;
@@ -16,7 +55,7 @@ const groupsIn = (statuses: Readonly<Statuses>) =>
 const isAttemptAt = ({ id }: ClientRequest, name: string) => attemptIn(name).first === attemptIn(id).first;
 
 /** One for each other transaction that has locked something that this request needs. */
-export function locksInTheWay(request: ClientRequest, statuses: Readonly<Statuses>) {
+export function locksInTheWay(request: ClientRequest, statuses: Readonly<Statuses>): Lock[] {
   const needed = [...shardsIn(request), ...keysOf(request)];
   const locks = groupsIn(statuses)
     .flatMap(({ node, locks = [] }) => locks.map((lock) => ({ node, ...lock })))
@@ -25,8 +64,7 @@ export function locksInTheWay(request: ClientRequest, statuses: Readonly<Statuse
   return distinct(locks, ({ holder }) => holder);
 }
 
-/** Why this request is stuck, or keeps failing, in a few sentences. Empty if the statuses do not say. */
-export function whoWaits(request: ClientRequest, statuses: Readonly<Statuses>, isOpen = true): string {
+export function obstaclesTo(request: ClientRequest, statuses: Readonly<Statuses>, isOpen = true): Obstacles {
   const groups = groupsIn(statuses);
   const unserved = shardsIn(request).filter((shard) => !groups.some(({ shards }) => shards.includes(shard)));
   const locks = locksInTheWay(request, statuses).slice(0, NAMED_MAX);
@@ -37,10 +75,16 @@ export function whoWaits(request: ClientRequest, statuses: Readonly<Statuses>, i
     ...shardsIn(request).map((shard) => `shard ${shard}`),
   ]);
   const cycle = cycleAmong(waits);
-  const named = (cycle ?? waits.slice(0, NAMED_MAX)).map(
-    ({ node, waiter, on }) => `${phrase(waiter)} waits for ${phrase(on)} (says ${node})`,
-  );
-  if (cycle !== undefined) return `There is a deadlock: ${named.join(', and ')}.`;
+  if (cycle !== undefined) return { unserved: [], locks: [], waits: cycle, isDeadlock: true };
+  return { unserved, locks, waits: waits.slice(0, NAMED_MAX), isDeadlock: false };
+}
+
+/** A few sentences, or none. */
+export function showObstacles(obstacles: Obstacles | undefined): string {
+  if (obstacles === undefined) return '';
+  const { unserved, locks, waits, isDeadlock } = obstacles;
+  const named = waits.map(({ node, waiter, on }) => `${phrase(waiter)} waits for ${phrase(on)} (says ${node})`);
+  if (isDeadlock) return `There is a deadlock: ${named.join(', and ')}.`;
   const sentences = [
     ...unserved.map((shard) => `No group serves shard ${shard}.`),
     ...locks.map(({ node, key, holder }) => `${phrase(holder)} still holds a lock on ${showLocked(key)} at ${node}.`),

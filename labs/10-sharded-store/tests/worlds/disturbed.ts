@@ -10,7 +10,7 @@ import { SETTLING } from '../rules/progress.ts';
 import { promises } from './domain.ts';
 import { storeNodes, storeOptions } from './nodes.ts';
 import { append, get, move, remove, transaction } from './requests.ts';
-import { endingOf, type Mixture, rulesFor } from './storms.ts';
+import { endingOf, type Mixture, rulesFor, type StoreStorm } from './storms.ts';
 import { inPhases, type Planned } from './workload.ts';
 
 /** In periods: the time from one operation to the next, and how long a message takes. */
@@ -20,7 +20,7 @@ const HOP = 1 / 20;
 /** Requests of one thread, each of which follows the answer to the one before. */
 type Chain = readonly Planned[];
 
-export function disturbedStorm(part: Part, id: string, title: string, seeds: number, mixture: Mixture) {
+export function disturbedStorm(part: Part, { id, title, seeds, ...mixture }: StoreStorm) {
   // Only snapshots tell a lost shard from a slow move.
   const takesSnapshots = mixture.hasMoves ?? false;
   return testsFor(part, takesSnapshots).storm({

@@ -8,9 +8,9 @@ export const remove = (key: string): Op => ({ type: 'delete', key });
 export const append = (key: string, prefix = 'v'): Op => ({ type: 'append', key, value: prefix });
 
 export function transaction(number: number, ops: readonly Op[]): ClientRequest {
-  const numbered = ops.map((op, place): Op => {
+  const numbered = ops.map((op, index): Op => {
     if (op.type !== 'append') return op;
-    const earlier = ops.slice(0, place).filter(({ type, key }) => type === 'append' && key === op.key).length;
+    const earlier = ops.slice(0, index).filter(({ type, key }) => type === 'append' && key === op.key).length;
     return { ...op, value: `${op.value}${number}${earlier === 0 ? '' : `-${earlier + 1}`}` };
   });
   return { type: 'transaction', id: `t${number}`, ops: numbered };
@@ -30,6 +30,9 @@ export const shardsIn = (request: ClientRequest): string[] =>
   request.type === 'move' ? [request.shard] : [...new Set(keysOf(request).map((key) => key.charAt(0)))];
 
 export const isSuccess = ({ type }: Answer): boolean => type === 'committed' || type === 'moved';
+
+/** What the answer has if the request succeeds. */
+export const successOf = ({ type, id }: ClientRequest) => ({ type: type === 'move' ? 'moved' : 'committed', id });
 
 /** A request that runs alone must succeed within this many attempts, … */
 export const ATTEMPTS_MAX = 20;

@@ -1,6 +1,21 @@
 /** The storms. Students design their own messages, so no fault can aim at a type of message. */
-import type { Draw, Fault, FaultProfile, Json, MessageFilter, NodeId, PlannedWorld } from '#course';
-import { drawFaults, numbered, times, typed, unscored, within } from '#course';
+import {
+  type Draw,
+  drawFaults,
+  type Fault,
+  type FaultProfile,
+  filters,
+  type Json,
+  type MessageFilter,
+  type NodeId,
+  numbered,
+  type PlannedWorld,
+  type Storm,
+  times,
+  typed,
+  unscored,
+  within,
+} from '#course';
 import type { Op, StoreOptions } from '../../messages.ts';
 import { type Part, type StoreTypes, testsFor } from '../protocol.ts';
 import { safetyIn } from '../rules/durability.ts';
@@ -19,7 +34,7 @@ export interface Mixture extends Demands {
 /**
  * - `network`: random faults everywhere. That finds what goes wrong with lost, late and duplicated messages.
  * - `contention`: all transactions want the same few keys, and only messages between groups are lost.
- * - `stragglers`: one client's transactions are slow, and all else is fast. In each step of such a transaction, others
+ * - `stragglers`: one client's transactions are slow, and all else is fast. At each hop of such a transaction, others
  *   have time to move its shards and overwrite its keys, which they rarely manage if they suffer faults themselves.
  * - `outage`: one group stops hearing from the others for so long that clients may give up and carry on.
  */
@@ -51,7 +66,9 @@ interface Setting extends Mixture {
   readonly healAt: number;
 }
 
-export function storeStorm(part: Part, id: string, title: string, seeds: number, mixture: Mixture) {
+export type StoreStorm = Required<Pick<Storm, 'id' | 'title' | 'seeds'>> & Mixture;
+
+export function storeStorm(part: Part, { id, title, seeds, ...mixture }: StoreStorm) {
   const { hasFailovers = false } = mixture;
   return testsFor(part, hasFailovers).storm({
     id,
@@ -148,11 +165,11 @@ function transactionsOf({ draw, keys, shards, clients, rounds, pauseMax, crosses
   const deletes = draw.pick([0, 0, 0.2, 0.45], 'deletes');
   const local = crossesShards ? draw.pick(focus === 'network' ? [0.2, 0.6] : [0.1, 0.3], 'local') : 1;
   const wide = draw.pick(focus === 'network' ? [0, 0.5] : [0.6, 1], 'wide share');
-  const opOf = (among: readonly string[], number: number, place: number): Op => {
-    const key = draw.pick(among, 'key', number, place);
+  const opOf = (among: readonly string[], number: number, index: number): Op => {
+    const key = draw.pick(among, 'key', number, index);
     // Some transactions only read, and some only write.
-    if (draw.happens(draw.pick([0, reads, reads, 1], 'kind', number), 'read', number, place)) return get(key);
-    return draw.happens(deletes, 'delete', number, place) ? remove(key) : append(key);
+    if (draw.happens(draw.pick([0, reads, reads, 1], 'kind', number), 'read', number, index)) return get(key);
+    return draw.happens(deletes, 'delete', number, index) ? remove(key) : append(key);
   };
   return times(rounds * clients.length, (i) => {
     const node = clients[i % clients.length] as NodeId; // in bounds
@@ -166,8 +183,8 @@ function transactionsOf({ draw, keys, shards, clients, rounds, pauseMax, crosses
       ? draw
           .shuffle(shards, 'order', i)
           .slice(0, size)
-          .map((shard, place) => opOf([`${shard}/x`], i, place))
-      : times(size, (place) => opOf(among, i, place));
+          .map((shard, index) => opOf([`${shard}/x`], i, index))
+      : times(size, (index) => opOf(among, i, index));
     return {
       node,
       request: transaction(i + 1, ops),
@@ -254,9 +271,7 @@ function profileOf(
 }
 
 function lossBetweenGroups({ draw }: Setting, servers: readonly NodeId[]): MessageFilter[] {
-  return [
-    { from: servers, to: servers, chance: draw.pick([0.1, 0.25], 'loss between groups'), then: { kind: 'drop' } },
-  ];
+  return [filters.drop({ from: servers, to: servers, chance: draw.pick([0.1, 0.25], 'loss between groups') })];
 }
 
 /**
@@ -286,8 +301,8 @@ function outage({ draw, options, clients }: Setting, servers: readonly NodeId[])
   const { period } = options;
   const start = draw.between(0, 4 * period, 'outage');
   return [
-    { from: servers, to: draw.pick(servers, 'cut off'), window: [start, OUTAGE * period], then: { kind: 'drop' } },
-    { to: clients, window: [(OUTAGE - 4) * period, Infinity], chance: 0.6, then: { kind: 'drop' } },
+    filters.drop({ from: servers, to: draw.pick(servers, 'cut off'), window: [start, OUTAGE * period] }),
+    filters.drop({ to: clients, window: [(OUTAGE - 4) * period, Infinity], chance: 0.6 }),
   ];
 }
 

@@ -31,7 +31,7 @@ export interface Healing {
   readonly dead: readonly NodeId[];
 }
 
-type Open = { readonly place: number; readonly attempt: number; readonly id: string };
+type Open = { readonly index: number; readonly attempt: number; readonly id: string };
 
 export interface Progress {
   readonly phase: number;
@@ -52,19 +52,21 @@ function without(state: Progress, nodes: readonly NodeId[]): Progress {
 
 export function inPhases(phases: readonly Phase[], healing?: Healing) {
   const { period = 0 } = healing ?? {};
-  const plannedAt = ({ phase }: Progress, place: number) => phases[phase]?.[place] as Planned; // it was found there
+  const plannedAt = ({ phase }: Progress, index: number) => phases[phase]?.[index] as Planned; // it was found there
 
   const [load = []] = phases;
-  const timed = load.flatMap(({ at }, place) => (at === undefined ? [] : { key: `place ${place}`, after: at, place }));
+  const timed = load.flatMap(({ at }, index) =>
+    at === undefined ? [] : { key: `request ${index}`, after: at, index },
+  );
 
   const deadlineOf = (id: string, after: number) => ({ key: id, after: after + DEADLINE * period });
 
-  function ask(state: Progress, places: readonly number[], attempt = 1): WorkloadReaction<Progress> {
+  function ask(state: Progress, indices: readonly number[], attempt = 1): WorkloadReaction<Progress> {
     const open = { ...state.open };
-    const requests = places.map((place): WorkloadRequest<ClientRequest> => {
-      const { node, request: first, after = 0 } = plannedAt(state, place);
+    const requests = indices.map((index): WorkloadRequest<ClientRequest> => {
+      const { node, request: first, after = 0 } = plannedAt(state, index);
       const request = attemptAt(first, attempt);
-      open[node] = { place, attempt, id: request.id };
+      open[node] = { index, attempt, id: request.id };
       return { node, request, after: attempt > 1 ? BACKOFF * period : after, optional: attempt === 1 };
     });
     const wake = state.isHealed ? requests.map(({ request, after }) => deadlineOf(request.id, after)) : [];
@@ -74,8 +76,8 @@ export function inPhases(phases: readonly Phase[], healing?: Healing) {
   function startPhase(state: Progress, phase: number): WorkloadReaction<Progress> {
     const threads = phases[phase]?.map(threadOf);
     if (threads === undefined) return { state: { ...state, isOver: true } };
-    const places = [...new Set(threads)].map((thread) => threads.indexOf(thread));
-    const untimed = places.filter((place) => phases[phase]?.[place]?.at === undefined);
+    const indices = [...new Set(threads)].map((thread) => threads.indexOf(thread));
+    const untimed = indices.filter((index) => phases[phase]?.[index]?.at === undefined);
     return ask({ ...state, phase }, untimed);
   }
 
@@ -86,24 +88,24 @@ export function inPhases(phases: readonly Phase[], healing?: Healing) {
   }
 
   function askNext(state: Progress, node: NodeId): WorkloadReaction<Progress> {
-    const last = state.open[node]?.place ?? 0;
+    const last = state.open[node]?.index ?? 0;
     const thread = threadOf(plannedAt(state, last));
-    const next = phases[state.phase]?.findIndex((it, place) => place > last && threadOf(it) === thread) ?? -1;
+    const next = phases[state.phase]?.findIndex((it, index) => index > last && threadOf(it) === thread) ?? -1;
     const follows = next >= 0 && !state.isHealed && plannedAt(state, next).at === undefined;
     return follows ? ask(without(state, [node]), [next]) : retire(state, [node]);
   }
 
-  function askUnlessBusy(state: Progress, place: number): WorkloadReaction<Progress> {
-    const busy = Object.values(state.open).map((open) => threadOf(plannedAt(state, open.place)));
-    return busy.includes(threadOf(plannedAt(state, place))) ? { state } : ask(state, [place]);
+  function askUnlessBusy(state: Progress, index: number): WorkloadReaction<Progress> {
+    const busy = Object.values(state.open).map((open) => threadOf(plannedAt(state, open.index)));
+    return busy.includes(threadOf(plannedAt(state, index))) ? { state } : ask(state, [index]);
   }
 
   function heal(state: Progress): WorkloadReaction<Progress> {
-    const step = retire({ ...state, isHealed: true }, healing?.dead ?? []);
-    const deadlines = Object.values(state.open).map(({ id, place }) =>
-      deadlineOf(id, plannedAt(state, place).after ?? 0),
+    const reaction = retire({ ...state, isHealed: true }, healing?.dead ?? []);
+    const deadlines = Object.values(state.open).map(({ id, index }) =>
+      deadlineOf(id, plannedAt(state, index).after ?? 0),
     );
-    return { ...step, wake: [...deadlines, ...(step.wake ?? [])] };
+    return { ...reaction, wake: [...deadlines, ...(reaction.wake ?? [])] };
   }
 
   return typed<StoreTypes>().workload<Progress>({
@@ -115,13 +117,13 @@ export function inPhases(phases: readonly Phase[], healing?: Healing) {
       const open = state.open[node];
       if (open?.id !== answer.id) return { state };
       const isRetried = state.isHealed && state.phase > 0 && !isSuccess(answer) && open.attempt < ATTEMPTS_MAX;
-      return isRetried ? ask(state, [open.place], open.attempt + 1) : askNext(state, node);
+      return isRetried ? ask(state, [open.index], open.attempt + 1) : askNext(state, node);
     },
     onLeftOut: (state, { node }) => askNext(state, node),
     onTime(state, key) {
       if (key === HEALED) return heal(state);
       const due = timed.find((it) => it.key === key);
-      if (due !== undefined) return askUnlessBusy(state, due.place);
+      if (due !== undefined) return askUnlessBusy(state, due.index);
       const isOverdue = Object.values(state.open).some(({ id }) => id === key);
       return { state: isOverdue ? { ...state, isOver: true } : state };
     },

@@ -4,7 +4,7 @@
  */
 import { type Instruction, type NodeId, script, type Test, times, unscored } from '#course';
 import * as lab from '#lab/09-mapreduce-gfs-bigtable';
-import type { TabletOptions } from '../messages.ts';
+import type { TabletOptions } from '../../../../labs/09-mapreduce-gfs-bigtable/messages.ts';
 
 const { ask, crash, hold, may, pause, release, releaseAll, restart, resume, sendsMatching, wait } = script;
 const { PERIOD, compact, get, put, reboot, remove, split } = lab;

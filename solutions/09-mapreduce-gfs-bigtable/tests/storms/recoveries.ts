@@ -14,7 +14,7 @@ import {
   unscored,
 } from '#course';
 import * as lab from '#lab/09-mapreduce-gfs-bigtable';
-import type { TabletOptions } from '../messages.ts';
+import type { TabletOptions } from '../../../../labs/09-mapreduce-gfs-bigtable/messages.ts';
 
 const { PERIOD, compact, get, put, remove, split } = lab;
 

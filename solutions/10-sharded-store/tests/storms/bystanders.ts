@@ -25,20 +25,24 @@ const BUSY_FROM = IDLE_FROM + store.SETTLING;
 const JUDGED_AT = BUSY_FROM + 6;
 const END = JUDGED_AT + store.DEADLINE + store.ATTEMPTS_MAX * store.BACKOFF;
 
-/** Its state says since when the bystander has been trying to commit. */
-const bystanderCommits = property<{ since: Ref | null }>({
+/** Its state says what the bystander is trying to commit, and since when. */
+const bystanderCommits = property<{ readonly request: ClientRequest; readonly since: Ref } | null>({
   ...store.shardsIndependent,
   kind: 'eventually',
-  initial: () => ({ since: null }),
+  initial: () => null,
   on: {
-    request: (state, { request, ref }) => (request.id === JUDGED_ID ? { since: ref } : state),
-    output: (state, { value }) =>
-      attemptIn(value.id).first === JUDGED_ID && store.isSuccess(value) ? { since: null } : state,
+    request: (state, { request, ref }) => (request.id === JUDGED_ID ? { request, since: ref } : state),
+    output: (state, { value }) => (attemptIn(value.id).first === JUDGED_ID && store.isSuccess(value) ? null : state),
   },
-  missing({ since }) {
-    if (since === null) return undefined;
-    const because = `${BYSTANDER} never answered ${JUDGED_ID}, or any later attempt at it, with "committed".`;
-    return new Overdue({ nodes: [BYSTANDER], must: `commit ${JUDGED_ID}`, since }, because);
+  missing(open) {
+    if (open === null) return undefined;
+    const { request, since } = open;
+    // A later attempt has another id.
+    const absent = { kind: 'output', pattern: { type: 'committed' } } as const;
+    return new Overdue(
+      { nodes: [BYSTANDER], must: `commit ${JUDGED_ID}`, absent, since },
+      store.neverSucceeds({ client: BYSTANDER, request }),
+    );
   },
 });
 
@@ -46,7 +50,7 @@ type Request = WorkloadRequest<ClientRequest>;
 
 interface Progress {
   /** The index of the latest request in the warm-up, or its length once it is over. */
-  readonly place: number;
+  readonly index: number;
   /** The id of the attempt whose answer is awaited. */
   readonly open: string | null;
   readonly isOver: boolean;
@@ -54,24 +58,24 @@ interface Progress {
 
 /** The warm-up's requests run alone, until they succeed. The delays of the others count from `IDLE_FROM`. */
 function workloadOf(warmUp: readonly Request[], stuck: readonly Request[], judged: Request, period: number) {
-  const ask = (place: number, first: Request | undefined, ...others: Request[]): WorkloadReaction<Progress> => ({
-    state: { place, open: first?.request.id ?? null, isOver: false },
+  const ask = (index: number, first: Request | undefined, ...others: Request[]): WorkloadReaction<Progress> => ({
+    state: { index, open: first?.request.id ?? null, isOver: false },
     requests: first === undefined ? [] : [first, ...others],
   });
-  const askNext = ({ place }: Progress) => ask(place + 1, warmUp[place + 1]);
-  const stop = ({ place }: Progress) => ({ state: { place, open: null, isOver: true } });
+  const askNext = ({ index }: Progress) => ask(index + 1, warmUp[index + 1]);
+  const stop = ({ index }: Progress) => ({ state: { index, open: null, isOver: true } });
   return workload<Progress>({
     init: () => ({ ...ask(0, warmUp[0]), wake: [{ key: 'idle', after: IDLE_FROM * period }] }),
-    onTime: (state) => (state.place === warmUp.length ? ask(state.place, judged, ...stuck) : stop(state)),
+    onTime: (state) => (state.index === warmUp.length ? ask(state.index, judged, ...stuck) : stop(state)),
     onLeftOut: (state, { request }) => (request.id === state.open ? askNext(state) : { state }),
     onOutput(state, node, answer) {
       if (answer.id !== state.open) return { state };
-      const current = warmUp[state.place] ?? judged;
+      const current = warmUp[state.index] ?? judged;
       if (store.isSuccess(answer)) return current === judged ? stop(state) : askNext(state);
       const { attempt } = attemptIn(answer.id);
       if (attempt === store.ATTEMPTS_MAX) return stop(state);
       const request = attemptAt(current.request, attempt + 1);
-      return ask(state.place, { node, request, after: store.BACKOFF * period });
+      return ask(state.index, { node, request, after: store.BACKOFF * period });
     },
   });
 }

@@ -1,5 +1,5 @@
 /**
- * A storm in which several transactions are stalled at once, each at its own step, and then resume one by one.
+ * A storm in which several transactions are stalled at once, each at its own hop, and then resume one by one.
  * Meanwhile the groups fail over, shards move, and other clients use the same keys. In the other storms a lock is held
  * for only a few messages, so a failover or a move rarely meets two holders.
  */
