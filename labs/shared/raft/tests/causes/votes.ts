@@ -98,7 +98,7 @@ export function strayHeartbeat(run: Run): string | undefined {
   for (const sender of [run.second, run.first]) {
     const { before, after } = sender ?? {};
     // A handler that a crash has cut off reports no status.
-    if (sender === undefined || !after || sender.isCutShort) continue;
+    if (sender === undefined || !after || sender.event.cut !== undefined) continue;
     if (before?.role === 'leader' || after.role === 'leader') continue;
     const sent = sender.sends.find(({ message }) => isFromLeader(message) && message.term >= after.term);
     if (sent === undefined) continue;
@@ -176,10 +176,10 @@ export const erasedVote = (run: Run): string | undefined => lostVote(run, run.be
 /** Follows votedFor from a server's first vote in a term, through the handlers that may have lost it. */
 function lostVote({ first, second }: Run, suspects: readonly Handler[]): string | undefined {
   const vote = first?.after?.votedFor;
-  if (first === undefined || second === undefined || first.isCutShort) return undefined;
+  if (first === undefined || second === undefined || first.event.cut !== undefined) return undefined;
   const { node } = second;
   if (!vote) return `${node} votes in #${first.n}, but does not set votedFor.`;
-  const lost = suspects.find((it) => !it.isCutShort && it.after?.votedFor !== vote);
+  const lost = suspects.find((it) => it.event.cut === undefined && it.after?.votedFor !== vote);
   if (lost === undefined)
     return `Before #${second.n}, ${node} still has votedFor: ${vote}, so its check of votedFor is missing or wrong.`;
   if (lost.isBoot) return `${node} no longer has its vote when it restarts in #${lost.n}.`;
@@ -198,7 +198,7 @@ export function unstoredState(run: Run): string | undefined {
   if (second === undefined || !second.after) return undefined;
   const { node, after, event } = second;
   // A handler that a crash has cut off reports no status.
-  if (second.isCutShort) return `${node} sends in #${second.n} before it has stored its term and vote durably.`;
+  if (event.cut !== undefined) return `${node} sends in #${second.n} before it has stored its term and vote durably.`;
   const own = run.bootUpTo(second);
   const writer = own.findLast((it) => hardStatesIn(it).length > 0);
   const written = writer && hardStatesIn(writer).at(-1);
