@@ -1,7 +1,9 @@
-import { figure, script } from '#figure';
+/** Runs of lab 00's solution and of its known-wrong variants. */
+import { figure, filters, script } from '#figure';
 import { answeredOnce, asks, cast, executedAtMostOnce } from '#lab/00-warm-up';
 
-const { wait } = script;
+const { crashInside, restart, wait } = script;
+const { delay, drop } = filters;
 
 const tickets = {
   lab: '00',
@@ -16,7 +18,7 @@ export const silence = figure({
     nodes: cast(1),
     network: {
       delay: 5,
-      filters: [{ nth: 1, then: { kind: 'drop' } }],
+      filters: [drop({ nth: 1 })],
     },
     until: 250,
   },
@@ -35,7 +37,7 @@ export const reportedTwice = figure({
   properties: [answeredOnce],
   world: {
     nodes: cast(1),
-    network: { delay: 5, filters: [{ type: 'answer', nth: 1, then: { kind: 'deliver', delay: 130 } }] },
+    network: { delay: 5, filters: [delay({ type: 'answer', nth: 1 }, 130)] },
     until: 200,
   },
   script: [asks('c1', 'q1')],
@@ -49,14 +51,7 @@ export const twoWrites = figure({
   variant: 'question-then-counter',
   properties: [executedAtMostOnce],
   world: { nodes: cast(2), network: { delay: 5 }, until: 150 },
-  script: [
-    { kind: 'crash-inside', node: 's', keep: 1 },
-    asks('c1', 'q1'),
-    wait(20),
-    script.restart('s'),
-    wait(10),
-    asks('c2', 'q2'),
-  ],
+  script: [crashInside('s', 1), asks('c1', 'q1'), wait(20), restart('s'), wait(10), asks('c2', 'q2')],
   state: ({ node, stored }) =>
     node === 's' ? { counter: stored('counter') ?? 0, q1: stored('ticket of q1'), q2: stored('ticket of q2') } : {},
   breaks: 'executed-at-most-once',

@@ -1,7 +1,7 @@
 /** How `lockstep cluster` runs this lab as real processes. */
 import { allow, type Deployment, numbered, type Protocol, roleOf } from '#course';
 import { Nothing, ServerStatus } from '../messages.ts';
-import { clientProtocol } from './rules/protocols.ts';
+import { clientProtocol } from './protocol.ts';
 import { promises } from './worlds/domain.ts';
 
 const deployment = (parts: string, protocol: Protocol): Deployment => ({

@@ -1,27 +1,34 @@
 /** The picture of state: one column per question, with what its client has reported and what the server has issued. */
-import { type Box, type DrawPicture, mentions, type NodeView, type PictureRow, showName } from '#course';
-import type { WarmUpTypes } from './rules/protocols.ts';
+import {
+  type Box,
+  type DetailedViolation,
+  type DrawPicture,
+  involves,
+  type NodeView,
+  type PictureRow,
+  withDashes,
+} from '#course';
+import { questionIdIn } from './causes/run.ts';
+import type { WarmUpTypes } from './protocol.ts';
 
 type View = NodeView<WarmUpTypes>;
 
 const COLUMNS_MAX = 8;
 
-export const picture: DrawPicture<WarmUpTypes> = (nodes, violation) => {
+export const picture: DrawPicture<WarmUpTypes> = (nodes, _sentence, violation) => {
   const clients = nodes.filter(({ role }) => role === 'client');
   const share = Math.max(1, Math.floor(COLUMNS_MAX / clients.length));
   const columns = [...new Set(clients.flatMap((view) => questionsOf(view, share, violation)))];
   const rows = nodes.map((view) => (clients.includes(view) ? clientRow : serverRow)(view, columns));
-  // Outside a report, one legend serves a whole run.
-  const hasDashes = violation === '' || rows.some(({ boxes }) => boxes.some((it) => it.isTentative));
-  const dashes = hasDashes ? ' Dashed: none is reported yet.' : '';
-  return { legend: `The tickets that clients reported and the server sent: Tn is ticket n.${dashes}`, columns, rows };
+  const legend = 'The tickets that clients reported and the server sent: Tn is ticket n.';
+  return withDashes('none is reported yet', violation, { legend, columns, rows });
 };
 
-/** The questions that the violation names, and as many of the newest as there is room for. */
-function questionsOf({ requests, outputs }: View, room: number, violation: string): string[] {
+/** The questions that the violation involves, and as many of the newest as there is room for. */
+function questionsOf({ requests, outputs }: View, room: number, violation?: DetailedViolation): string[] {
   const ids = [...new Set([...requests.map(({ request }) => request.id), ...outputs.map(({ value }) => value.id)])];
-  const named = ids.filter((id) => mentions(violation, showName(id)));
-  const shown = [...new Set([...named, ...ids.toReversed()])].slice(0, Math.max(room, named.length));
+  const involved = ids.filter((id) => violation && (id === questionIdIn(violation) || involves(violation, id)));
+  const shown = [...new Set([...involved, ...ids.toReversed()])].slice(0, Math.max(room, involved.length));
   return ids.filter((id) => shown.includes(id));
 }
 

@@ -1,6 +1,7 @@
 /** What `lockstep play 00` offers. */
 import {
   type Challenge,
+  filters,
   type MessageFilter,
   type NodeView,
   type Playground,
@@ -14,6 +15,7 @@ import { Answered, Nothing, Request, ServerStatus } from '../messages.ts';
 import * as warmUp from './index.ts';
 
 const { prune } = typed<warmUp.WarmUpTypes>();
+const { delay, drop } = filters;
 const { clientProtocol, cast, question } = warmUp;
 
 /**
@@ -77,10 +79,7 @@ export const playground: Playground = {
       title: 'A lost ask and a late answer',
       parts: 'B',
       ...forClients,
-      ...twoClients([
-        { from: 'c1', type: 'ask', nth: 1, then: { kind: 'drop' } },
-        { to: 'c2', type: 'answer', nth: 1, then: { kind: 'deliver', delay: 75 } },
-      ]),
+      ...twoClients([drop({ from: 'c1', type: 'ask', nth: 1 }), delay({ to: 'c2', type: 'answer', nth: 1 }, 75)]),
     },
     {
       id: 'your-server',
@@ -88,7 +87,7 @@ export const playground: Playground = {
       parts: 'D',
       protocol: serverProtocol,
       properties: [warmUp.executedAtMostOnce],
-      ...twoClients([{ to: 'c1', type: 'answer', window: [0, 50], then: { kind: 'drop' } }]),
+      ...twoClients([drop({ to: 'c1', type: 'answer', window: [0, 50] })]),
     },
   ],
   challenges: [

@@ -1,9 +1,10 @@
 /** The public tests. `npx lockstep grade 00` runs these and a few hidden ones. */
-import { type Fault, type MessageFilter, maybe, propertyTest, script, type Test } from '#course';
+import { type Fault, filters, type MessageFilter, maybe, propertyTest, script, type Test } from '#course';
 import * as warmUp from './index.ts';
 
-const { answered, anyTicketBut, anyWorld, asks, end, GRACE, gives, partA, partB, reports, scriptedD, world } = warmUp;
-const { expect, assume, hold, never, releaseAll, sendsMatching, wait } = script;
+const { answered, anyTicketBut, anyWorld, asks, GRACE, gives, partA, partB, reports, scriptedD, world } = warmUp;
+const { assume, crash, end, expect, heal, hold, never, restart, sends, sendsMatching, wait } = script;
+const { drop, duplicate } = filters;
 
 export const hello = partA.scenario({
   id: 'hello',
@@ -16,7 +17,7 @@ export const hello = partA.scenario({
     assume(answered('c1', 'q1'), GRACE, 'No ask for q1 reached the server, so no answer reached c1.'),
     expect(reports('c1', 'q1'), GRACE, 'The answer to q1 reached c1, but c1 did not report it.'),
     wait(1000),
-    end,
+    end(),
   ],
 });
 
@@ -38,7 +39,7 @@ const threeClients = partA.scenario({
     assume(answered('c3', 'c3-q4'), GRACE, 'No ask for c3-q4 reached the server, so no answer reached c3.'),
     expect(reports('c3', 'c3-q4'), GRACE, 'The answer to c3-q4 reached c3, but c3 did not report it.'),
     wait(1000),
-    end,
+    end(),
   ],
 });
 
@@ -47,13 +48,13 @@ export const lostAsk = partB.scenario({
   title: 'the first ask is lost',
   properties: [],
   ownRule: warmUp.lostAskIsSentAgain,
-  world: world(1, { filters: [{ type: 'ask', window: [0, 20], then: { kind: 'drop' } }], until: 3000 }),
+  world: world(1, { filters: [drop({ type: 'ask', window: [0, 20] })], until: 3000 }),
   script: [
     asks('c1', 'q1'),
     assume(sendsMatching({ from: 'c1', type: 'ask' }), 500, 'c1 sent no ask for q1.'),
     wait(20),
     expect(
-      script.sends('c1', 's', { type: 'ask' }),
+      sends('c1', 's', { type: 'ask' }),
       500,
       'The test drops any ask in the first 20 ms, and c1 did not repeat q1 to the server within the next 500 ms.',
     ),
@@ -73,10 +74,10 @@ export const lateAnswers = partB.scenario({
     asks('c1', 'q1'),
     assume(sendsMatching({ from: 's', type: 'answer' }), GRACE, 'No ask for q1 reached the server.'),
     assume(sendsMatching({ from: 's', type: 'answer' }), GRACE, 'No second ask for q1 reached the server.'),
-    releaseAll,
+    heal('late'),
     assume(reports('c1', 'q1'), GRACE, 'The test released two answers, but c1 did not then report q1.'),
     never(reports('c1', 'q1'), 500, 'c1 reported the answer to q1 twice.'),
-    end,
+    end(),
   ],
 });
 
@@ -88,10 +89,8 @@ const lossyStorm = partB.storm({
   world: (draw) =>
     anyWorld(draw, 1500, (clients) => ({
       filters: [
-        ...maybe<MessageFilter>(draw, 'loss', [{ chance: draw.between(0.1, 0.3, 'loss'), then: { kind: 'drop' } }]),
-        ...maybe<MessageFilter>(draw, 'copies', [
-          { chance: 0.2, then: { kind: 'duplicate', copies: 1, spread: [0, 400] } },
-        ]),
+        ...maybe(draw, 'loss', [drop({ chance: draw.between(0.1, 0.3, 'loss') })]),
+        ...maybe(draw, 'copies', [duplicate({ chance: 0.2 }, [0, 400])]),
         ...maybe<MessageFilter>(draw, 'order', [{ chance: 0.2, then: { kind: 'reorder', by: [10, 120] } }]),
       ],
       faults: maybe(
@@ -141,9 +140,9 @@ const restartedServer = scriptedD.scenario({
     assume(gives('q1'), GRACE, 'The server never answered q1.'),
     asks('c1', 'q2'),
     assume(gives('q2', 2), GRACE, 'The server never gave q2 ticket 2.'),
-    script.crash('s'),
+    crash('s'),
     wait(5),
-    script.restart('s'),
+    restart('s'),
     asks('c1', 'q2'),
     never(anyTicketBut('q2', 2), 1000, 'After the crash, c1 asked q2 again and did not get ticket 2 again.'),
     asks('c1', 'q3'),
@@ -152,7 +151,7 @@ const restartedServer = scriptedD.scenario({
     assume(gives('q2', 2), GRACE, 'After the crash, c1 asked q2 once more and did not get ticket 2.'),
     asks('c1', 'q3'),
     assume(gives('q3', 3), GRACE, 'After the crash, c1 asked q3 once more and did not get ticket 3.'),
-    end,
+    end(),
   ],
 });
 

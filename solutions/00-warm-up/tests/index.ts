@@ -3,22 +3,16 @@
  * new rule there, and give it one accepted and one rejected history in `rules.txt`.
  */
 import type { Test } from '#course';
-import { answerScenarios } from './answers.ts';
-import { burstStorm, crashesInBursts } from './bursts.ts';
-import { classification } from './classification.ts';
-import { longIdle } from './long-idle.ts';
-import { longOutage } from './long-outage.ts';
-import { lostAnswer } from './lost-answer.ts';
 import { modelChecks } from './model-checks.ts';
-import { neverQuiet } from './never-quiet.ts';
-import { cost, crashStorm, manyQuestions, partitionStorm } from './storms.ts';
+import { classification } from './property-tests.ts';
+import { retryScenarios } from './scenarios/retries.ts';
+import { ticketScenarios } from './scenarios/tickets.ts';
+import { cost } from './statistical-tests.ts';
+import { burstStorm, crashesInBursts, crashStorm, manyQuestions, partitionStorm } from './storms.ts';
 
 export const hiddenTests: readonly Test[] = [
   manyQuestions,
-  lostAnswer,
-  longOutage,
-  longIdle,
-  neverQuiet,
+  ...retryScenarios,
   partitionStorm,
   burstStorm,
   cost,
@@ -26,5 +20,5 @@ export const hiddenTests: readonly Test[] = [
   crashStorm,
   crashesInBursts,
   ...modelChecks,
-  ...answerScenarios,
+  ...ticketScenarios,
 ];

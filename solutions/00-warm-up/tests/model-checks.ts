@@ -1,4 +1,4 @@
-/** Lab 00, model checks: every schedule of a small world. */
+/** The model checks: every schedule of a small world. */
 import { type ModelCheck, typed } from '#course';
 import * as warmUp from '#lab/00-warm-up';
 

@@ -1,21 +1,20 @@
-/** Lab 00, random schedules: many questions, partitions, the cost of an answer, and server crashes. */
+/** The storms: random schedules with many questions, partitions, bursts and server crashes. */
 import {
   type Draw,
   drawFaults,
   type Fault,
   type FaultProfile,
+  filters,
   type MessageFilter,
   maybe,
   type NodeId,
-  statisticalTest,
-  typed,
   unscored,
+  within,
 } from '#course';
 import * as warmUp from '#lab/00-warm-up';
 
-const { endsWhen, workload, fold } = typed<warmUp.WarmUpTypes>();
-
-const { anyWorld, question, world } = warmUp;
+const { anyWorld, promises } = warmUp;
+const { drop, duplicate } = filters;
 
 /** Omits the rules of part B, so a student who is halfway through that part keeps the points for part A. */
 export const manyQuestions = warmUp.partA.storm({
@@ -79,61 +78,73 @@ export const partitionStorm = warmUp.partB.storm({
     })),
 });
 
-const asks = 6;
-/** In ms. Only a slow client still has questions by then. */
-const lossesEnd = 12_000;
+// ── Programs that are correct only up to some size: many questions, large tickets, long waits ────────────────────────
 
-/** Asks each question once the previous one is answered, so the metric counts only the work for one answer. */
-const oneByOne = workload<number>({
-  init: () => ({ state: 1, requests: [{ node: 'c1', after: 0, request: question('q1') }] }),
-  onOutput(current, _node, output) {
-    if (output.id !== `q${current}`) return { state: current };
-    const next = current + 1;
-    return { state: next, requests: next > asks ? [] : [{ node: 'c1', after: 1, request: question(`q${next}`) }] };
+/** In ms: the longest outage, and the longest that a duplicate trails its original. */
+const MINUTE = 60_000;
+
+/**
+ * Large runs are expensive, so most bursts are small. A long `resendMs` lets even a client that never stops asking
+ * reach the end of the run.
+ */
+function burst(draw: Draw) {
+  const { from, to } = promises.backlog;
+  const questions = draw.chance('largest') < 0.3 ? to : within(draw, { from, to: from + 40 }, 'burst');
+  return { questions, askers: 1, resendMs: within(draw, { from: 200, to: promises.resendMs.to }, 'resendMs') };
+}
+
+/** Some messages, among them always the first, arrive again after up to `late` ms. */
+const lateCopies = (type: string, chance: number, late: number): MessageFilter[] => [
+  duplicate({ type, nth: 1 }, [0.9 * late, late]),
+  duplicate({ type, chance }, [0, late]),
+];
+
+/** Just below the limits of 31 and 32 bits, so that a burst crosses them, and far beyond. */
+const issuedBefore = [2 ** 31 - 50, 2 ** 32 - 50, promises.issued.to];
+
+export const burstStorm = warmUp.partB.storm({
+  id: 'burst-storm',
+  title: 'many questions wait during a short outage, or a few during a long one; answers are repeated much later',
+  seeds: 50,
+  features: ['bursts', 'large tickets'],
+  properties: [
+    warmUp.answeredOnce,
+    warmUp.answerMatches,
+    warmUp.statusCountsQuestions,
+    warmUp.lostAskIsSentAgain,
+    warmUp.messagesPerAnswer,
+    warmUp.everyQuestionAnswered,
+  ],
+  world(draw, has) {
+    const isLong = draw.chance('long') < 0.25;
+    const outage = isLong ? within(draw, { from: MINUTE / 2, to: MINUTE }, 'outage') : draw.between(20, 200, 'outage');
+    const late = isLong ? MINUTE : 700;
+    const idle = isLong ? draw.between(0, MINUTE / 2, 'idle') : 0;
+    const healAt = outage + 500 + late + idle;
+    const { plan, ...rest } = anyWorld(
+      draw,
+      outage,
+      (clients) => ({
+        filters: lateCopies('answer', 0.05, late),
+        faults: [{ kind: 'partition', at: 0, for: outage, sides: [clients, ['s']] }],
+        healAt,
+        until: healAt + 600,
+      }),
+      isLong ? { questions: draw.integer(2, 4, 'few') } : burst(draw),
+    );
+    const issued = has('large tickets') ? draw.pick(issuedBefore, 'issued') : 0;
+    const options = { issued: draw.unusual('ticket count', issued, 0) };
+    const nodes = plan.nodes.map((node) => (node.id === 's' ? { ...node, options } : node));
+    // After a long outage, the last question comes only when its client has been idle for a while.
+    const afterIdling = { node: 'c1', at: healAt - 1 };
+    const requests = (plan.requests ?? []).map((request, i, all) =>
+      isLong && i === all.length - 1 ? { ...request, ...afterIdling } : request,
+    );
+    return { ...rest, plan: { ...plan, nodes, requests } };
   },
 });
 
-/**
- * A try consists of an ask and, four times in five, an answer. Both arrive in 0.8² of the tries. That makes (1 + 0.8) /
- * 0.64 = 2.8125 messages per answer for any client that waits at least a round trip (≤ 20 ms) between tries, whatever
- * its timer. The closest wrong programs need 3.9 (a timer of half a round trip) and 4.1 (two asks at a time).
- */
-export const cost = statisticalTest({
-  id: 'cost',
-  title: 'messages sent per answer when one in five is lost',
-  part: 'B',
-  ownRule: warmUp.messagesPerAnswer,
-  protocol: warmUp.clientProtocol,
-  runs: 100,
-  world: (draw) => ({
-    ...world(
-      1,
-      {
-        filters: [{ chance: 0.2, then: { kind: 'drop' } }],
-        healAt: lossesEnd,
-        until: lossesEnd + warmUp.graceAfter(lossesEnd),
-        endsWhen: endsWhen<number>({ holds: (_, current) => current > asks, for: 0 }),
-      },
-      warmUp.anyPatience(draw),
-    ),
-    workload: oneByOne,
-  }),
-  fold: fold({
-    initial: () => ({ messages: 0, answers: 0, arrived: false }),
-    on: {
-      deliver: (state, fact) =>
-        warmUp.answerFrom('s', fact)?.id === `q${state.answers + 1}` ? { ...state, arrived: true } : state,
-      send: (state, { node, to }) => ({ ...state, messages: state.messages + (node === to ? 0 : 1) }),
-      output: (state, { value }) =>
-        state.arrived && value.id === `q${state.answers + 1}`
-          ? { ...state, answers: state.answers + 1, arrived: false }
-          : state,
-    },
-    metric: ({ messages, answers }) => (answers === asks ? messages / asks : undefined),
-  }),
-  unit: 'messages per answer',
-  reference: { mean: 2.8136, tolerance: 0.5, runs: 6000, atMost: true },
-});
+// ── The server ───────────────────────────────────────────────────────────────────────────────────────────────────────
 
 export const crashStorm = warmUp.partD.storm({
   id: 'crash-storm',
@@ -146,10 +157,8 @@ export const crashStorm = warmUp.partD.storm({
       1800,
       () => ({
         filters: [
-          ...maybe<MessageFilter>(draw, 'loss', [{ chance: 0.15, then: { kind: 'drop' } }]),
-          ...maybe<MessageFilter>(draw, 'copies', [
-            { chance: 0.15, then: { kind: 'duplicate', copies: 1, spread: [0, 300] } },
-          ]),
+          ...maybe(draw, 'loss', [drop({ chance: 0.15 })]),
+          ...maybe(draw, 'copies', [duplicate({ chance: 0.15 }, [0, 300])]),
           ...maybe<MessageFilter>(draw, 'order', [{ chance: 0.15, then: { kind: 'reorder', by: [10, 200] } }]),
         ],
         faults: [0, 1, 2, 3].map((i) => ({
@@ -164,4 +173,27 @@ export const crashStorm = warmUp.partD.storm({
       }),
       { grace: warmUp.SERVER_GRACE },
     ),
+});
+
+export const crashesInBursts = warmUp.partD.storm({
+  id: 'crashes-in-bursts',
+  title: 'the server crashes during and after a burst of questions, and old asks arrive much later',
+  seeds: 40,
+  features: ['bursts'],
+  properties: [warmUp.executedAtMostOnce, unscored(warmUp.serverAnswers)],
+  world(draw) {
+    const span = draw.between(200, 1000, 'span');
+    const late = draw.pick([2000, MINUTE], 'late');
+    const crash = (i: number, from: number, to: number): Fault => ({
+      kind: 'crash',
+      node: 's',
+      at: draw.between(from, to, 'crash at', i),
+      u: draw.chance('crash u', i),
+      restartAfter: draw.between(1, 20, 'restart after', i),
+    });
+    const faults = [crash(0, 0, span / 2), crash(1, span / 2, span), crash(2, span, span + 400)];
+    const healAt = span + 500 + late;
+    const plan = { filters: lateCopies('ask', 0.1, late), faults, healAt, until: healAt + 600 };
+    return anyWorld(draw, span, () => plan, { ...burst(draw), grace: warmUp.SERVER_GRACE });
+  },
 });

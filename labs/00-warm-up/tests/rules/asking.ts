@@ -13,10 +13,10 @@ import {
   typed,
   Violation,
 } from '#course';
-import { lateRetry, needlessAsk, waitMax } from './causes.ts';
-import { answerFrom, toldTo, type WarmUpTypes } from './protocols.ts';
+import { lateRetry, needlessAsk } from '../causes/asking.ts';
+import { answerFrom, type ByQuestion, toldTo, WAIT_MAX, type WarmUpTypes } from '../protocol.ts';
 
-const { cause, property } = typed<WarmUpTypes>();
+const { property } = typed<WarmUpTypes>();
 
 interface Asked {
   readonly node: NodeId;
@@ -29,18 +29,26 @@ interface Asked {
 interface Asking {
   readonly server: NodeId;
   readonly until: Micros;
-  readonly questions: { [id: string]: Asked };
+  readonly questions: ByQuestion<Asked>;
   again: boolean;
 }
+
+/** The wait for a client to repeat its latest ask. */
+const nextAsk = (server: NodeId, id: string, { node, ref }: Asked) => ({
+  nodes: [node],
+  must: `ask ${showName(id)} again`,
+  absent: { kind: 'send', pattern: { type: 'ask', id }, to: [server] } as const,
+  since: ref,
+});
 
 /** Do not use this in worlds where clients pause, because a paused client cannot ask. */
 export const lostAskIsSentAgain = property<Asking>({
   kind: 'atMost',
   id: 'lost-ask-is-sent-again',
   class: 'cost',
-  rule: `A client repeats an unanswered question at most ${waitMax} ms after the previous ask.`,
+  rule: `A client repeats an unanswered question at most ${WAIT_MAX} ms after the previous ask.`,
   source: 'handout, rule 3',
-  cause: [cause({ text: lateRetry })],
+  cause: [lateRetry],
   lecture: 'the-message-that-is-lost',
   goal: 'a question is asked a second time',
   exercised: ({ again }) => again,
@@ -61,14 +69,9 @@ export const lostAskIsSentAgain = property<Asking>({
       if (type !== 'ask') return state;
       const question = entry(state.questions, id, { node, at, ref, answered: false });
       if (question.ref === ref || question.answered) return state;
-      if (at - question.at > toMicros(waitMax))
+      if (at - question.at > toMicros(WAIT_MAX))
         return new Overdue(
-          {
-            nodes: [node],
-            must: `ask ${showName(id)} again`,
-            since: question.ref,
-            until: ref,
-          },
+          { ...nextAsk(state.server, id, question), until: ref },
           `${node} waits ${showMs(millisBetween(question.at, at))} before asking ${showName(id)} again.`,
         );
       Object.assign(question, { at, ref });
@@ -76,13 +79,14 @@ export const lostAskIsSentAgain = property<Asking>({
       return state;
     },
   },
-  atEnd({ questions, until }) {
-    for (const [id, { node, at, ref, answered }] of Object.entries(questions)) {
-      if (answered || until - at <= toMicros(waitMax)) continue;
-      const because =
+  atEnd({ server, questions, until }) {
+    for (const [id, question] of Object.entries(questions)) {
+      const { node, at, answered } = question;
+      if (answered || until - at <= toMicros(WAIT_MAX)) continue;
+      const description =
         `${node} has no answer to ${showName(id)}, but does not ask again ` +
         `in the last ${showMs(millisBetween(at, until))} of the run.`;
-      return new Overdue({ nodes: [node], must: `ask ${showName(id)} again`, since: ref }, because);
+      return new Overdue(nextAsk(server, id, question), description);
     }
     return undefined;
   },
@@ -91,9 +95,7 @@ export const lostAskIsSentAgain = property<Asking>({
 interface Patience {
   readonly server: NodeId;
   readonly resendMs: number;
-  readonly questions: {
-    [id: string]: { readonly at: Micros; readonly ref: Ref; asks: number; answered: Ref | null };
-  };
+  readonly questions: ByQuestion<{ readonly at: Micros; readonly ref: Ref; asks: number; answered: Ref | null }>;
   again: boolean;
 }
 
@@ -106,7 +108,7 @@ export const messagesPerAnswer = property<Patience>({
     'A client sends one ask at a time, the next only after resendMs without an answer, and none once the ' +
     'answer has arrived.',
   source: 'handout, rule 4',
-  cause: [cause({ text: needlessAsk })],
+  cause: [needlessAsk],
   lecture: 'what-patience-costs',
   goal: 'a question is asked a second time',
   exercised: ({ again }) => again,
@@ -134,10 +136,10 @@ export const messagesPerAnswer = property<Patience>({
       if (question.asks > 1) state.again = true;
       const waited = Math.round(millisBetween(question.at, at));
       if (question.asks <= 2 + Math.floor(waited / state.resendMs)) return state;
-      const because =
+      const description =
         `${node} sends ask number ${question.asks} for ${showName(id)} ${waited} ms after the request, but ` +
         `once every resendMs = ${state.resendMs} ms is enough.`;
-      return new Violation({ facts: [question.ref, ref] }, because);
+      return new Violation({ facts: [question.ref, ref] }, description);
     },
   },
 });

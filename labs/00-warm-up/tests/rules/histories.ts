@@ -1,4 +1,4 @@
-/** Part C: judges the model given for a history, and explains why a wrong answer is wrong. */
+/** Part C: judges the model that an answer claims for a history, and explains why a wrong answer is wrong. */
 import { drawFrom, type Json } from '#course';
 
 /** From the strongest to the weakest. Every history in the handout that satisfies one satisfies the later ones too. */
@@ -29,10 +29,10 @@ export const isTooWeak = (history: string, model: Model): boolean =>
 
 /** The end of a sentence, or undefined if the answer is correct. `history` is 'h1' … 'h9'. */
 export function whyMisclassified(history: string, answer: Json): string | undefined {
-  const given = models.find((model) => model === answer);
-  if (given === undefined) return `the four models are ${models.join(', ')}.`;
-  if (isStrongest(history, given)) return undefined;
-  return isTooWeak(history, given)
+  const claimed = models.find((model) => model === answer);
+  if (claimed === undefined) return `the four models are ${models.join(', ')}.`;
+  if (isStrongest(history, claimed)) return undefined;
+  return isTooWeak(history, claimed)
     ? 'the history satisfies that model, but also a stronger one.'
-    : `${meaning[given]}.`;
+    : `${meaning[claimed]}.`;
 }

@@ -1,21 +1,25 @@
 /** The rules for your client. They only observe what happens between the nodes, and never look inside them. */
 import {
+  causeOf,
   entry,
+  type Fold,
   type Micros,
   type NodeId,
   Overdue,
   own,
   type Ref,
   type Rule,
+  type Subject,
   showName,
   toMillis,
   typed,
   Violation,
+  violationKind,
 } from '#course';
-import { reportWithoutAnswer, secondReport, stuckQuestion } from './causes.ts';
-import { answerFrom, type ByQuestion, toldTo, type WarmUpTypes } from './protocols.ts';
+import { reportWithoutAnswer, secondReport, stuckQuestion } from '../causes/questions.ts';
+import { answerFrom, type ByQuestion, toldTo, type WarmUpTypes } from '../protocol.ts';
 
-const { cause, property } = typed<WarmUpTypes>();
+const { property } = typed<WarmUpTypes>();
 
 export const answeredOnce = property<{ readonly server: NodeId; readonly told: ByQuestion<Ref>; again: boolean }>({
   kind: 'always',
@@ -24,15 +28,15 @@ export const answeredOnce = property<{ readonly server: NodeId; readonly told: B
   isGuarantee: true,
   rule: 'A client reports the answer to a question at most once.',
   source: 'handout, rule 2',
-  cause: [cause({ text: secondReport })],
+  cause: [secondReport],
   lecture: 'the-answer-that-comes-twice',
   initial: (context) => ({ server: toldTo(context).server, told: {}, again: false }),
   on: {
-    deliver: (state, fact) => {
+    deliver(state, fact) {
       if (own(state.told, answerFrom(state.server, fact)?.id ?? '') !== undefined) state.again = true;
       return state;
     },
-    output: (state, { ref, node, value }) => {
+    output(state, { ref, node, value }) {
       const { id } = value;
       const first = own(state.told, id);
       if (first !== undefined)
@@ -55,6 +59,26 @@ interface Open {
   readonly tickets: { [ticket: number]: true };
 }
 
+/** `node` has reported this ticket for the question `id`. */
+interface Report {
+  readonly node: NodeId;
+  readonly id: string;
+  readonly ticket: number;
+}
+
+const neverAsked = violationKind(
+  ({ node, id }: Report) => `${node} reported an answer to ${showName(id)}, which it was never asked.`,
+);
+const noAnswerYet = violationKind(
+  ({ node, id, ticket }: Report) =>
+    `${node} reported ticket ${ticket} for ${showName(id)} before receiving any answer to ${showName(id)} from the ` +
+    'server.',
+);
+const otherTicket = violationKind(
+  ({ node, id, ticket, received }: Report & { readonly received: number }) =>
+    `${node} reported ticket ${ticket} for ${showName(id)}, but the answer that it received says ${received}.`,
+);
+
 export const answerMatches = property<{ readonly server: NodeId; readonly open: ByQuestion<Open>; told: boolean }>({
   kind: 'always',
   id: 'answer-matches',
@@ -65,17 +89,17 @@ export const answerMatches = property<{ readonly server: NodeId; readonly open: 
     'with that ticket.',
   source: 'handout, rule 1',
   cause: [
-    cause({ saying: ['never asked', 'before receiving'], text: reportWithoutAnswer }),
-    { saying: ['the answer that it received says'], text: 'Copy the ticket, unchanged, from the answer with that id.' },
+    causeOf([neverAsked, noAnswerYet], reportWithoutAnswer),
+    causeOf(otherTicket, 'Copy the ticket, unchanged, from the answer with that id.'),
   ],
   lecture: 'which-question-was-that',
   initial: (context) => ({ server: toldTo(context).server, open: {}, told: false }),
   on: {
-    request: (state, { ref, node, request }) => {
+    request(state, { ref, node, request }) {
       entry(state.open, request.id, { node, ref, arrived: [], tickets: {} });
       return state;
     },
-    deliver: (state, fact) => {
+    deliver(state, fact) {
       const answer = answerFrom(state.server, fact);
       const question = answer && own(state.open, answer.id);
       if (answer === undefined || question?.node !== fact.node) return state;
@@ -83,26 +107,23 @@ export const answerMatches = property<{ readonly server: NodeId; readonly open: 
       question.tickets[answer.ticket] = true;
       return state;
     },
-    output: (state, { ref, node, value }) => {
+    output(state, { ref, node, value }) {
       const { id, ticket } = value;
       const question = own(state.open, id);
-      if (question?.node !== node)
-        return new Violation(
-          { facts: [ref] },
-          `${node} reported an answer to ${showName(id)}, which it was never asked.`,
-        );
+      if (question?.node !== node) {
+        const subject: Subject = { kind: 'output', path: ['id'], expected: { isNot: id } };
+        return new Violation({ facts: [ref], subject }, neverAsked({ node, id, ticket }));
+      }
       const last = question.arrived.at(-1);
-      const reported = `${node} reported ticket ${ticket} for ${showName(id)}`;
-      if (last === undefined)
+      if (last === undefined) return new Violation({ facts: [question.ref, ref] }, noAnswerYet({ node, id, ticket }));
+      if (!question.tickets[ticket]) {
+        const tickets = question.arrived.map((it) => it.ticket);
+        const subject: Subject = { kind: 'output', path: ['ticket'], expected: { oneOf: tickets } };
         return new Violation(
-          { facts: [question.ref, ref] },
-          `${reported} before receiving any answer to ${showName(id)} from the server.`,
+          { facts: [last.ref, ref], subject },
+          otherTicket({ node, id, ticket, received: last.ticket }),
         );
-      if (!question.tickets[ticket])
-        return new Violation(
-          { facts: [last.ref, ref] },
-          `${reported}, but the answer that it received says ${last.ticket}.`,
-        );
+      }
       state.told = true;
       return state;
     },
@@ -119,43 +140,76 @@ interface Waiting {
   arrived: boolean;
   /** … and the client has reported an answer. `answer-matches` checks that it is the same one. */
   told: boolean;
+  /** The first ask that has reached the server since it last sent the client an answer. */
+  ignored: Ref | null;
 }
 
-export const everyQuestionAnswered = property<{ readonly server: NodeId; readonly open: ByQuestion<Waiting> }>({
-  kind: 'eventually',
-  id: 'every-question-answered',
-  class: 'liveness',
-  rule: 'Once the network has healed, every question is eventually answered.',
-  source: 'handout, rule 3',
-  cause: [cause({ text: stuckQuestion })],
-  lecture: 'the-message-that-is-lost',
-  initial: (context) => ({ server: toldTo(context).server, open: {} }),
-  on: {
-    request: (state, { at, ref, node, request }) => {
-      entry(state.open, request.id, { node, at, ref, arrived: false, told: false });
-      return state;
-    },
-    deliver: (state, fact) => without(state, answerFrom(state.server, fact)?.id, 'arrived'),
-    output: (state, { value }) => without(state, value.id, 'told'),
-  },
-  missing: ({ open }) => {
-    const [first, ...others] = Object.entries(open);
-    if (first === undefined) return undefined;
-    const [id, { node, at, ref }] = first;
-    const more = others.length === 0 ? '' : ` (and ${others.length} more)`;
-    const because = `${showName(id)}, which ${node} was asked at ${toMillis(at)} ms, was never answered${more}.`;
-    return new Overdue({ nodes: [node], must: `report the answer to ${showName(id)}`, since: ref }, because);
-  },
-});
+export interface Unanswered {
+  readonly server: NodeId;
+  readonly open: ByQuestion<Waiting>;
+}
 
 /** Updates a question, and forgets it once its answer has both arrived and been reported. */
-function without<S extends { readonly open: ByQuestion<Waiting> }>(state: S, id = '', mark: 'arrived' | 'told'): S {
+function marked(state: Unanswered, id = '', mark: 'arrived' | 'told'): Unanswered {
   const question = own(state.open, id);
   if (question === undefined) return state;
   question[mark] = true;
   if (question.arrived && question.told) delete state.open[id];
   return state;
 }
+
+/** Follows each question from its request to its report. The rule for the server in part D does that too. */
+export const unanswered: Fold<Unanswered, WarmUpTypes> = {
+  initial: (context) => ({ server: toldTo(context).server, open: {} }),
+  on: {
+    request(state, { at, ref, node, request }) {
+      entry(state.open, request.id, { node, at, ref, arrived: false, told: false, ignored: null });
+      return state;
+    },
+    deliver(state, fact) {
+      const question = own(state.open, fact.message.id);
+      if (question !== undefined && fact.node === state.server) question.ignored ??= fact.ref;
+      return marked(state, answerFrom(state.server, fact)?.id, 'arrived');
+    },
+    send(state, { to, message }) {
+      const question = own(state.open, message.id);
+      if (message.type === 'answer' && question?.node === to) question.ignored = null;
+      return state;
+    },
+    output: (state, { value }) => marked(state, value.id, 'told'),
+  },
+};
+
+/** The question that a report of a run without all its answers is about. */
+export function firstUnanswered({ open }: Unanswered) {
+  const [first, ...others] = Object.entries(open);
+  if (first === undefined) return undefined;
+  const [id, { node, at, ref, ignored }] = first;
+  const more = others.length === 0 ? '' : ` (and ${others.length} more)`;
+  const description = `${showName(id)}, which ${node} was asked at ${toMillis(at)} ms, was never answered${more}.`;
+  return { id, node, ref, ignored, description };
+}
+
+export const everyQuestionAnswered = property<Unanswered>({
+  kind: 'eventually',
+  id: 'every-question-answered',
+  class: 'liveness',
+  rule: 'Once the network has healed, every question is eventually answered.',
+  source: 'handout, rule 3',
+  cause: [stuckQuestion],
+  lecture: 'the-message-that-is-lost',
+  ...unanswered,
+  missing(state) {
+    const question = firstUnanswered(state);
+    if (question === undefined) return undefined;
+    const { id, node, ref, description } = question;
+    const absent = { kind: 'output', pattern: { type: 'answered', id } } as const;
+    return new Overdue(
+      { nodes: [node], must: `report the answer to ${showName(id)}`, absent, since: ref },
+      description,
+    );
+  },
+});
 
 interface Counts {
   /** Questions that have been asked but not yet reported as answered, … */
@@ -172,8 +226,9 @@ function checkStatus(state: Counts, node: NodeId, ref: Ref, when = ''): Counts |
   const shown = state.shown[node];
   const waiting = state.waiting[node] ?? 0;
   if (shown === undefined || shown.waiting === waiting) return state;
-  const because = `The status of ${node} shows waiting: ${shown.waiting}${when}, but it should be ${waiting}.`;
-  return new Violation({ facts: [shown.ref, ref] }, because);
+  const description = `The status of ${node} shows waiting: ${shown.waiting}${when}, but it should be ${waiting}.`;
+  const subject: Subject = { kind: 'status', in: shown.ref, path: ['waiting'], expected: { is: waiting } };
+  return new Violation({ facts: [shown.ref, ref], subject }, description);
 }
 
 export const statusCountsQuestions = property<Counts>({
@@ -219,7 +274,7 @@ export const answerIsTold: Rule = {
   class: 'liveness',
   rule: 'When an answer arrives, the client tells the application.',
   source: 'handout, part A',
-  cause: [cause({ text: stuckQuestion })],
+  cause: [stuckQuestion],
   lecture: 'the-first-line',
 };
 
@@ -229,6 +284,6 @@ export const lateAnswersAreToldOnce: Rule = {
   isGuarantee: true,
   rule: 'However many late answers to a question arrive, the client reports only one.',
   source: 'handout, rule 2',
-  cause: [cause({ text: secondReport })],
+  cause: [secondReport],
   lecture: 'the-answer-that-comes-twice',
 };

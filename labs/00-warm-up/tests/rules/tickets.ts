@@ -1,16 +1,31 @@
 /** Part D: the rules for the server. */
-import { type AnyProperty, entry, own, type Ref, type Rule, showName, typed, Violation } from '#course';
-import { namesInheritedKey, silentServer, wrongTicket } from './causes.ts';
-import type { ByQuestion, WarmUpTypes } from './protocols.ts';
-import { everyQuestionAnswered } from './questions.ts';
+import {
+  causeOf,
+  type ExpectedValue,
+  entry,
+  type NodeId,
+  Overdue,
+  own,
+  type Ref,
+  type Rule,
+  type Subject,
+  showName,
+  typed,
+  Violation,
+  violationKind,
+} from '#course';
+import type { Run } from '../causes/run.ts';
+import { involvesInheritedKey, silentServer, wrongTicket } from '../causes/tickets.ts';
+import type { ByQuestion, WarmUpTypes } from '../protocol.ts';
+import { firstUnanswered, type Unanswered, unanswered } from './questions.ts';
 
-const { cause, property } = typed<WarmUpTypes>();
+const { property } = typed<WarmUpTypes>();
 
 interface Tickets {
   /** The questions that have reached the server, each with the first message that carried it. */
   readonly reached: ByQuestion<Ref>;
   /** By question: the first answer, and how many crashes there were before it. */
-  readonly given: ByQuestion<{ readonly ticket: number; readonly ref: Ref; readonly crashes: number }>;
+  readonly issued: ByQuestion<{ readonly ticket: number; readonly ref: Ref; readonly crashes: number }>;
   /** By ticket: the question that it was issued for. */
   readonly owners: { [ticket: number]: string };
   /** The size of `reached`. */
@@ -18,6 +33,27 @@ interface Tickets {
   crashes: number;
   remembered: boolean;
 }
+
+/** `node` has answered the question `id` with this ticket. */
+interface Issue {
+  readonly node: NodeId;
+  readonly id: string;
+  readonly ticket: number;
+}
+
+const neverReceived = violationKind(
+  ({ node, id }: Issue) => `${node} answers ${showName(id)}, which it never received.`,
+);
+const twoTickets = violationKind(
+  ({ node, id, ticket, earlier }: Issue & { readonly earlier: number }) =>
+    `${node} executed ${showName(id)} twice: it gave ticket ${earlier}, then ticket ${ticket}.`,
+);
+const twoOwners = violationKind(
+  ({ node, id, ticket, owner }: Issue & { readonly owner: string }) =>
+    `${node} gave ticket ${ticket} to ${showName(owner)} and again to ${showName(id)}.`,
+);
+
+const ticketThat = (expected: ExpectedValue): Subject => ({ kind: 'send', path: ['ticket'], expected });
 
 export const executedAtMostOnce = property<Tickets>({
   kind: 'always',
@@ -29,57 +65,62 @@ export const executedAtMostOnce = property<Tickets>({
     'when crashes occur.',
   source: 'handout, rule 6',
   cause: [
-    { saying: ['never received'], text: 'The answer has the wrong id. Copy it from the ask.' },
-    cause({ text: wrongTicket }),
-    cause({
-      if: namesInheritedKey,
+    causeOf(neverReceived, 'The answer has the wrong id. Copy it from the ask.'),
+    wrongTicket,
+    {
+      if: involvesInheritedKey,
       text: 'If you keep the tickets in a plain object, use a Map: an object already has keys such as `constructor`.',
-    }),
-    cause({
+    },
+    {
       unless: ['crash'],
-      if: (run) => !namesInheritedKey(run),
+      if: (run: Run) => !involvesInheritedKey(run),
       text: 'The count must start at 0, and advance exactly once for each new question and never for a repeated one.',
-    }),
+    },
   ],
   lecture: 'executing-once',
-  initial: () => ({ reached: {}, given: {}, owners: {}, questions: 0, crashes: 0, remembered: false }),
+  initial: () => ({ reached: {}, issued: {}, owners: {}, questions: 0, crashes: 0, remembered: false }),
   on: {
-    crash: (state) => {
+    crash(state) {
       state.crashes += 1;
       return state;
     },
-    deliver: (state, { ref, message }) => {
+    deliver(state, { ref, message }) {
       const { type, id } = message;
       if (type !== 'ask' || own(state.reached, id) !== undefined) return state;
       entry(state.reached, id, ref);
       state.questions += 1;
       return state;
     },
-    send: (state, { ref, node, message }) => {
-      const it = message;
-      if (it.type !== 'answer') return state;
-      const { id, ticket } = it;
-      if (own(state.reached, id) === undefined)
-        return new Violation({ facts: [ref] }, `${node} answers ${showName(id)}, which it never received.`);
-      const before = own(state.given, id);
-      if (before !== undefined && before.ticket !== ticket) {
-        const gave = `it gave ticket ${before.ticket}, then ticket ${ticket}`;
-        const because = `${node} executed ${showName(id)} twice: ${gave}.`;
-        return new Violation({ facts: [before.ref, ref] }, because);
+    send(state, { ref, node, message }) {
+      if (message.type !== 'answer') return state;
+      const { id, ticket } = message;
+      if (own(state.reached, id) === undefined) {
+        const subject: Subject = { kind: 'send', path: ['id'], expected: { isNot: id } };
+        return new Violation({ facts: [ref], subject }, neverReceived({ node, id, ticket }));
       }
+      const before = own(state.issued, id);
+      if (before !== undefined && before.ticket !== ticket)
+        return new Violation(
+          { facts: [before.ref, ref], subject: ticketThat({ is: before.ticket }) },
+          twoTickets({ node, id, ticket, earlier: before.ticket }),
+        );
       const owner = entry(state.owners, ticket, id);
-      if (owner !== id) {
-        const because = `${node} gave ticket ${ticket} to ${showName(owner)} and again to ${showName(id)}.`;
-        return new Violation({ facts: [own(state.given, owner)?.ref ?? ref, ref] }, because);
-      }
+      if (owner !== id)
+        return new Violation(
+          { facts: [own(state.issued, owner)?.ref ?? ref, ref], subject: ticketThat({ isNot: ticket }) },
+          twoOwners({ node, id, ticket, owner }),
+        );
       if (before === undefined && ticket > state.questions) {
         const asks = Object.values(state.reached);
         const questions = asks.length === 1 ? 'one question' : `${asks.length} questions`;
-        const because = `${node} has reached ticket ${ticket}, but received only ${questions}: a ticket is wasted.`;
-        return new Violation({ facts: [Math.max(...asks), ref] }, because);
+        const description = `${node} has reached ticket ${ticket}, but received only ${questions}: a ticket is wasted.`;
+        return new Violation(
+          { facts: [Math.max(...asks), ref], subject: ticketThat({ atMost: state.questions }) },
+          description,
+        );
       }
-      const given = entry(state.given, id, { ticket, ref, crashes: state.crashes });
-      if (given.crashes < state.crashes) state.remembered = true;
+      const issued = entry(state.issued, id, { ticket, ref, crashes: state.crashes });
+      if (issued.crashes < state.crashes) state.remembered = true;
       return state;
     },
   },
@@ -88,14 +129,26 @@ export const executedAtMostOnce = property<Tickets>({
 });
 
 /** Our client asks until it has an answer, so in part D an unanswered question is the server's fault. */
-export const serverAnswers: AnyProperty = {
-  ...everyQuestionAnswered,
+export const serverAnswers = property<Unanswered>({
+  kind: 'eventually',
   id: 'server-answers',
+  class: 'liveness',
   rule: 'The server eventually answers a client that keeps asking, even after a crash or a lost answer.',
   source: 'handout, part D',
-  cause: [cause({ text: silentServer })],
+  cause: [silentServer],
   lecture: 'executing-once',
-};
+  ...unanswered,
+  missing(state) {
+    const question = firstUnanswered(state);
+    if (question === undefined) return undefined;
+    const { id, node, ref, ignored, description } = question;
+    const absent = { kind: 'send', pattern: { type: 'answer', id }, to: [node] } as const;
+    return new Overdue(
+      { nodes: [state.server], must: `answer ${showName(id)}`, absent, since: ignored ?? ref },
+      description,
+    );
+  },
+});
 
 export const sameTicketAfterCrash: Rule = {
   id: 'same-ticket-after-a-crash',
@@ -103,6 +156,6 @@ export const sameTicketAfterCrash: Rule = {
   isGuarantee: true,
   rule: 'After a crash, the server remembers which ticket it gave to which question, and counts on from there.',
   source: 'handout, rule 6',
-  cause: [cause({ text: wrongTicket })],
+  cause: [wrongTicket],
   lecture: 'executing-once',
 };

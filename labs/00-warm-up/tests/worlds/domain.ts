@@ -1,6 +1,6 @@
 /** The domain: what this lab promises about its worlds. Storms draw from it, and the handout shows it as a table. */
 import { type Features, typed, type WorldPlan } from '#course';
-import type { WarmUpTypes } from '../rules/protocols.ts';
+import type { WarmUpTypes } from '../protocol.ts';
 
 const { domain } = typed<WarmUpTypes>();
 

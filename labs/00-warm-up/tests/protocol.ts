@@ -1,4 +1,7 @@
-/** What is graded: your client against our server and, in part D, your server against a full or a scripted client. */
+/**
+ * The roles, types and parts. What is graded is your client against our server and, in part D, your server against a
+ * full or a scripted client.
+ */
 import {
   type Loose,
   type NodeId,
@@ -18,7 +21,7 @@ import {
   Nothing,
   Request,
   ServerStatus,
-} from '../../messages.ts';
+} from '../messages.ts';
 
 const client = roleOf('Client', { request: Request, output: Answered, status: ClientStatus });
 const nothing = { request: Nothing, output: Nothing, status: ServerStatus };
@@ -44,6 +47,9 @@ export interface WarmUpTypes {
   readonly options: Partial<ClientOptions & { readonly issued: number }>;
 }
 
+/** The longest that a client may wait before it asks again, in ms. */
+export const WAIT_MAX = 500;
+
 /** A value per question, keyed by id. */
 export type ByQuestion<V> = { [id: string]: V };
 
@@ -59,8 +65,7 @@ export function toldTo({ options }: Pick<PropertyContext<WarmUpTypes>, 'options'
  */
 export function answerFrom(
   server: NodeId,
-  fact: { readonly from: NodeId; readonly message: Message },
+  { from, message }: { readonly from: NodeId; readonly message: Message },
 ): Answer | undefined {
-  const it = fact.message;
-  return it.type === 'answer' && fact.from === server ? it : undefined;
+  return message.type === 'answer' && from === server ? message : undefined;
 }

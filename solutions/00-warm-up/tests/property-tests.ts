@@ -1,4 +1,4 @@
-/** Lab 00, part C: checks the model given for each history in the handout. */
+/** The property tests of part C: the model that is claimed for each history in the handout. */
 import { propertyTest } from '#course';
 import { whyMisclassified } from '#lab/00-warm-up';
 

@@ -1,26 +1,23 @@
-/** Building blocks for this lab's tests. A world has clients `c1`, `c2`, … and a server `s`. */
+/** The worlds of this lab's scenarios and storms. A world has clients `c1`, `c2`, … and a server `s`. */
 import {
   type Draw,
-  type Instruction,
   type MessageFilter,
   type NodeId,
+  numbered,
   type PlannedWorld,
-  script,
   textsOf,
   typed,
-  type Watch,
   type WorldPlan,
   within,
 } from '#course';
-import { promises } from '../worlds/domain.ts';
-import type { WarmUpTypes } from './protocols.ts';
+import type { Request } from '../../messages.ts';
+import type { WarmUpTypes } from '../protocol.ts';
+import { promises } from './domain.ts';
 
-const { endsWhen, whereMessage, workload } = typed<WarmUpTypes>();
-
-const named = (clients: number): NodeId[] => Array.from({ length: clients }, (_, i) => `c${i + 1}`);
+const { endsWhen, workload } = typed<WarmUpTypes>();
 
 export const cast = (clients: number, resendMs = 100) => [
-  ...named(clients).map((id) => ({ id, role: 'client', options: { server: 's', resendMs } })),
+  ...numbered('c', clients).map((id) => ({ id, role: 'client', options: { server: 's', resendMs } })),
   { id: 's', role: 'server' },
 ];
 
@@ -51,9 +48,6 @@ function withGrace({ plan }: PlannedWorld, grace = graceAfter(plan.healAt ?? 0))
   };
 }
 
-/** The last step of a script whose world leaves time for a slow node. */
-export const end: Instruction = { kind: 'end' };
-
 export const anyPatience = (draw: Draw): number => within(draw, promises.resendMs, 'resendMs');
 
 /** A random world from the lab's domain, with questions at random times before `askedUntil`. */
@@ -68,8 +62,8 @@ export function anyWorld(
     grace,
   }: { questions?: number; askers?: number; resendMs?: number; grace?: number } = {},
 ): PlannedWorld {
-  const clients = named(askers);
-  const requests = textsOf(draw, promises.ids, questions, (place) => `q${place + 1}`, 'questions').map((id, i) => ({
+  const clients = numbered('c', askers);
+  const requests = textsOf(draw, promises.ids, questions, (index) => `q${index + 1}`, 'questions').map((id, i) => ({
     at: draw.between(0, askedUntil, 'question', i),
     node: clients[i % clients.length] ?? '',
     request: question(id),
@@ -77,36 +71,4 @@ export function anyWorld(
   return withGrace(world(clients.length, { ...plan(clients), requests }, resendMs), grace);
 }
 
-export const question = (id: string) => ({ type: 'ask', id });
-
-/** The application asks a client. */
-export const asks = (node: string, id: string) => script.ask(node, question(id));
-
-/** Matches a message about the given question, and with the given ticket if there is one. */
-export const about = (id: string, ticket?: number) =>
-  whereMessage((it) => it.id === id && (ticket === undefined || it.ticket === ticket));
-
-/** The server answers the question, with the given ticket if there is one. */
-export const gives = (id: string, ticket?: number, to?: NodeId): Watch => ({
-  kind: 'sent',
-  match: { from: 's', ...(to !== undefined && { to }), type: 'answer', where: about(id, ticket) },
-  fields: { type: 'answer', id, ...(ticket !== undefined && { ticket }) },
-});
-
-/** The server's answer reaches a client. */
-export const answered = (client: NodeId, id: string): Watch => ({
-  kind: 'delivered',
-  match: { from: 's', to: client, type: 'answer', where: about(id) },
-  fields: { type: 'answer', id },
-});
-
-/** The server answers the question with a different ticket. */
-export const anyTicketBut = (id: string, ticket: number) =>
-  script.sendsMatching({
-    from: 's',
-    type: 'answer',
-    where: whereMessage((it) => it.id === id && it.ticket !== ticket),
-  });
-
-/** A client reports the answer to the given question. */
-export const reports = (node: string, id: string) => script.output(node, { type: 'answered', id });
+export const question = (id: string): Request => ({ type: 'ask', id });
