@@ -3,6 +3,7 @@ import {
   causeOf,
   type Facts,
   type NodeId,
+  own,
   type PropertyContext,
   type Ref,
   type Subject,
@@ -234,7 +235,8 @@ const reliesOnUnstored = violationKind(
 
 /** A violation unless the term on which this fact relies, and the vote if there is one, would survive a crash. */
 function relies(state: Disks, fact: Act, term: number, vote?: NodeId) {
-  const disk = state.disks[fact.node];
+  // A played server may be named `constructor`, which every object has.
+  const disk = own(state.disks, fact.node);
   if (disk === undefined || term < disk.durable.currentTerm) return state;
   const { durable, ref } = disk;
   if (term === durable.currentTerm && (vote === undefined || vote === durable.votedFor)) return state;
