@@ -32,11 +32,10 @@ export { inherited, type KeptRules, keptRules } from './checkers/inherited.ts';
 export { type Circumstance, circumstancesOf, likelyCause, listOfCauses } from './checkers/likely-cause.ts';
 export {
   type Findings,
-  type Handler,
   type Monitor,
+  type MonitoredHandler,
   type MonitoredRule,
   monitored,
-  replyIn,
 } from './checkers/monitor.ts';
 export { type Moment, NodeMonitor, PerNode, ROUNDING } from './checkers/node-monitor.ts';
 export {

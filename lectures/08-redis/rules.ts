@@ -30,7 +30,11 @@ const kept = (id: string, rule: string, needsWait: boolean) =>
         const lost = writes.find(
           ({ value, isPromised }) => isPromised && (isPromoted || had.includes(value)) && !has.includes(value),
         );
-        return lost ? new Violation({ facts: [lost.ref, ref] }, `${node} continues without ${lost.value}.`) : writes;
+        if (lost === undefined) return writes;
+        return new Violation(
+          { facts: [lost.ref, ref], subject: { kind: 'status', path: ['data'] } },
+          `${node} continues without ${lost.value}.`,
+        );
       },
     },
   });

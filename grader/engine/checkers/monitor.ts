@@ -4,36 +4,27 @@
  * checks cannot use these rules, because they copy and compare states.
  */
 import type { NodeId } from '#contract';
+import type { Ref } from '../trace/events.ts';
 import type { FactKind, Facts, JsonTypes, ProtocolTypes } from '../trace/facts.ts';
 import type { Overdue, Violation } from '../trace/violation.ts';
 import type { AnyProperty, PropertyContext, Rule } from './property.ts';
 
 /** What started a handler, and what it did. A timer or a boot has neither a request nor a message. */
-export interface Handler<T extends ProtocolTypes = JsonTypes> {
+export interface MonitoredHandler<T extends ProtocolTypes = JsonTypes> {
   readonly request: T['request'] | null;
   /** '' unless a message arrived. */
   readonly from: NodeId;
   readonly message: T['message'] | null;
   readonly sends: readonly Facts<T>['send'][];
   readonly outputs: readonly Facts<T>['output'][];
+  /** The writes that a crash can undo. */
+  readonly lazyWrites: readonly Ref[];
 }
 
-/** The first message of this type that the handler sent back. */
-export const replyIn = <Message extends { readonly type: string }, Type extends Message['type']>(
-  {
-    from,
-    sends,
-  }: { readonly from: NodeId; readonly sends: readonly { readonly to: NodeId; readonly message: Message }[] },
-  type: Type,
-) =>
-  sends.find(({ to, message }) => to === from && message.type === type)?.message as
-    | Extract<Message, { readonly type: Type }>
-    | undefined;
-
 export interface Monitor<T extends ProtocolTypes = JsonTypes> {
-  handled(fact: Facts<T>['handled'], handler: Handler<T>): void;
+  handled(fact: Facts<T>['handled'], handler: MonitoredHandler<T>): void;
   /** `handler`: as much as took effect of the handler that the crash interrupted. It is empty if there was none. */
-  crashed(fact: Facts<T>['crash'], handler: Handler<T>): void;
+  crashed(fact: Facts<T>['crash'], handler: MonitoredHandler<T>): void;
   resumed(fact: Facts<T>['resume']): void;
 }
 
@@ -49,8 +40,12 @@ export interface Findings<Id extends string = string> {
 export type MonitoredRule<M> = Omit<Rule, 'id'> &
   ({ readonly goal: string } | { readonly missing: (monitor: M) => Overdue | undefined });
 
-const newHandler = () => ({ request: null, from: '', message: null, sends: [], outputs: [] });
-type Draft = { -readonly [K in keyof Handler]: Handler[K] } & { sends: Facts['send'][]; outputs: Facts['output'][] };
+const newHandler = () => ({ request: null, from: '', message: null, sends: [], outputs: [], lazyWrites: [] });
+type Draft = { -readonly [K in keyof MonitoredHandler]: MonitoredHandler[K] } & {
+  sends: Facts['send'][];
+  outputs: Facts['output'][];
+  lazyWrites: Ref[];
+};
 
 /** One rule's progress through a run. */
 interface RuleProgress {
@@ -96,7 +91,7 @@ class MonitoredRun implements Findings {
     return draft;
   }
 
-  finish(node: NodeId): Handler {
+  finish(node: NodeId): MonitoredHandler {
     const draft = this.draftOf(node);
     this.drafts.set(node, newHandler());
     return draft;
@@ -132,6 +127,7 @@ const on = {
   }),
   send: once<'send'>((run, fact) => run.draftOf(fact.node).sends.push(fact)),
   output: once<'output'>((run, fact) => run.draftOf(fact.node).outputs.push(fact)),
+  write: once<'write'>((run, { node, ref, lazy }) => lazy && run.draftOf(node).lazyWrites.push(ref)),
   handled: once<'handled'>((run, fact) => run.monitor.handled(fact, run.finish(fact.node))),
   crash: once<'crash'>((run, fact) => run.monitor.crashed(fact, run.finish(fact.node))),
   resume: once<'resume'>((run, fact) => run.monitor.resumed(fact)),

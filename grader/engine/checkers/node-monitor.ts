@@ -3,11 +3,14 @@
  * makes allowances for pauses. The node is expected to act once in every `options.period`. Times are in ms.
  */
 import type { NodeId } from '#contract';
-import { type Millis, millis, type OrPlain, showMs, toMillis } from '../base/time.ts';
+import { type Millis, millis, type OrPlain, toMillis } from '../base/time.ts';
+import type { Absence } from '../trace/awaited.ts';
 import { eventOf, type Ref, refOf } from '../trace/events.ts';
 import type { Facts, ProtocolTypes } from '../trace/facts.ts';
-import { Overdue, Violation } from '../trace/violation.ts';
-import type { Findings, Handler, Monitor } from './monitor.ts';
+import { listOf } from '../trace/text.ts';
+import { type Evidence, Overdue, type Subject, Violation } from '../trace/violation.ts';
+import type { Description } from '../trace/violation-data.ts';
+import type { Findings, Monitor, MonitoredHandler } from './monitor.ts';
 import type { PropertyContext } from './property.ts';
 
 /** The margin for comparing times, because timers and clocks round to microseconds. */
@@ -17,6 +20,27 @@ const NEVER = Number.NEGATIVE_INFINITY;
 export interface Moment {
   readonly at: Millis;
   readonly ref: Ref;
+  /** Those of its handler. */
+  readonly lazyWrites?: readonly Ref[];
+}
+
+/** What is wrong with the current handler, or missing from it. */
+export type HandlerEvidence = Pick<Evidence, 'nodes' | 'effects'> &
+  ({ readonly subject: Subject } | { readonly absent: Absence });
+
+/** What a node has not done in time. See `Awaited` for `must` and `absent`. */
+export interface Missed {
+  readonly must: string;
+  readonly absent: Absence;
+  readonly description: Description;
+}
+
+/** For `silence` ms, `node` has sent `to` no message of these types. */
+export interface Gap {
+  readonly node: NodeId;
+  readonly to: NodeId;
+  readonly types: readonly string[];
+  readonly silence: Millis;
 }
 
 export abstract class NodeMonitor<
@@ -37,7 +61,8 @@ export abstract class NodeMonitor<
   protected after!: T['status'];
   private pausedAt = NEVER;
   protected resumedAt = NEVER;
-  private readonly duties = new Map<string, Moment>();
+  /** By the key of each deadline that is running: when it began. */
+  private readonly dueSince = new Map<string, Moment>();
   /** When it last sent its periodic message to each node. */
   protected readonly told = new Map<NodeId, Moment>();
 
@@ -48,29 +73,30 @@ export abstract class NodeMonitor<
     this.findings = findings;
   }
 
-  protected abstract judge(handler: Handler<T>): void;
+  protected abstract judge(handler: MonitoredHandler<T>): void;
   /** Notes what a handler may have promised before a crash interrupted it. */
-  protected interrupted(_handler: Handler<T>): void {}
+  protected interrupted(_handler: MonitoredHandler<T>): void {}
 
-  handled({ at, ref, before, after }: Facts<T>['handled'], handler: Handler<T>): void {
-    this.now = { at: toMillis(at), ref };
+  handled({ at, ref, before, after }: Facts<T>['handled'], handler: MonitoredHandler<T>): void {
+    this.now = { at: toMillis(at), ref, lazyWrites: handler.lazyWrites };
     if (before === null) this.boot = this.now;
     this.before = before ?? after;
     this.after = after;
     this.judge(handler);
   }
 
-  crashed({ at, ref }: Facts['crash'], handler: Handler<T>): void {
+  crashed({ at, ref }: Facts['crash'], handler: MonitoredHandler<T>): void {
     // What it sent is a fact of the handler. During a slow write, other events come between that and the crash.
     const [sent] = handler.sends;
-    this.now = { at: toMillis(at), ref: sent === undefined ? ref : refOf(eventOf(sent.ref), 0) };
+    const cited = sent === undefined ? ref : refOf(eventOf(sent.ref), 0);
+    this.now = { at: toMillis(at), ref: cited, lazyWrites: handler.lazyWrites };
     this.interrupted(handler);
   }
 
   resumed({ at }: Facts['resume']): void {
     if (!this.isWaking) this.pausedAt = this.now.at;
     this.resumedAt = toMillis(at);
-    this.duties.clear();
+    this.dueSince.clear();
   }
 
   protected get isBooting(): boolean {
@@ -95,15 +121,19 @@ export abstract class NodeMonitor<
     return (this.isWaking ? this.pausedAt : this.now.at) - (moment?.at ?? NEVER) <= validity;
   }
 
-  /** `predicate` follows the node's name. `since`: the event that this handler contradicts. */
-  protected fail(rule: RuleId, predicate: string, since = this.now): void {
-    this.findings.violated(rule, new Violation({ facts: [since.ref, this.now.ref] }, `${this.self} ${predicate}.`));
+  /** The writes of one of its own handlers that a crash may have undone since. */
+  protected undoneWrites(moment: Moment | undefined): readonly Ref[] {
+    return moment !== undefined && moment.ref < this.boot.ref ? (moment.lazyWrites ?? []) : [];
   }
 
-  /** Like `fail`, for something that the node has not done. See `Awaited` for `duty`. */
-  protected overdue(rule: RuleId, predicate: string, duty: string, since: Moment): void {
-    const awaited = { nodes: [this.self], must: duty, since: since.ref };
-    this.findings.violated(rule, new Overdue(awaited, `${this.self} ${predicate}.`));
+  /** The current handler violates the rule. `since`: the event that it contradicts. */
+  protected fail(rule: RuleId, evidence: HandlerEvidence, description: Description, since = this.now): void {
+    this.findings.violated(rule, new Violation({ facts: [since.ref, this.now.ref], ...evidence }, description));
+  }
+
+  /** Like `fail`, for something that the node could have done in any handler `since` then. */
+  protected overdue(rule: RuleId, { must, absent, description }: Missed, since: Moment): void {
+    this.findings.violated(rule, new Overdue({ nodes: [this.self], must, absent, since: since.ref }, description));
   }
 
   protected exercised(rule: RuleId): void {
@@ -111,29 +141,39 @@ export abstract class NodeMonitor<
   }
 
   /**
-   * Fails if `isDue` stays true for longer than `limit`. `duty` follows "did not", and identifies the deadline. It may
-   * give a reason after a comma.
+   * Fails if `isDue` stays true for longer than `limit`. `key` tells this deadline from the monitor's others. `missed`
+   * is called only then, with the time that the node has had.
    */
-  protected deadline(rule: RuleId, isDue: boolean, limit: OrPlain<Millis>, duty: string): void {
-    if (!isDue && this.duties.size === 0) return;
-    const since = this.duties.get(duty);
-    if (!isDue) this.duties.delete(duty);
-    else if (since === undefined) this.duties.set(duty, this.now);
-    else if (this.age(since) > limit)
-      this.overdue(rule, `had ${showMs(this.age(since))}, but did not ${duty}`, duty.replace(/, .*/, ''), since);
+  protected deadline(
+    rule: RuleId,
+    key: string,
+    isDue: boolean,
+    limit: OrPlain<Millis>,
+    missed: (waited: Millis) => Missed,
+  ): void {
+    if (!isDue && this.dueSince.size === 0) return;
+    const since = this.dueSince.get(key);
+    if (!isDue) this.dueSince.delete(key);
+    else if (since === undefined) this.dueSince.set(key, this.now);
+    else if (this.age(since) > limit) this.overdue(rule, missed(this.age(since)), since);
   }
 
-  /** Fails after a gap of 1.5 periods. Call it before adding the handler's messages to `told`. */
-  protected periodic(rule: RuleId, what: string, recipients: readonly NodeId[]): void {
+  /**
+   * Fails if a recipient gets no message of these types for 1.5 periods. Call it before adding the handler's messages
+   * to `told`.
+   */
+  protected periodic(
+    rule: RuleId,
+    types: readonly string[],
+    recipients: readonly NodeId[],
+    describe: (gap: Gap) => Description,
+  ): void {
     for (const to of recipients) {
       const last = this.told.get(to) ?? this.boot;
-      if (to !== this.self && this.now.at - Math.max(last.at, this.resumedAt) > this.periods(1.5))
-        this.overdue(
-          rule,
-          `sent no ${what} to ${to} for ${showMs(this.age(last))}`,
-          `send its next ${what} to ${to}`,
-          last,
-        );
+      if (to === this.self || this.now.at - Math.max(last.at, this.resumedAt) <= this.periods(1.5)) continue;
+      const must = `send its next ${listOf(types, 'or')} to ${to}`;
+      const description = describe({ node: this.self, to, types, silence: this.age(last) });
+      this.overdue(rule, { must, absent: { kind: 'send', types, to: [to] }, description }, last);
     }
   }
 }
@@ -160,7 +200,7 @@ export abstract class PerNode<T extends ProtocolTypes, RuleId extends string> im
     return this.running.get(node) ?? [];
   }
 
-  handled(fact: Facts<T>['handled'], handler: Handler<T>): void {
+  handled(fact: Facts<T>['handled'], handler: MonitoredHandler<T>): void {
     if (fact.after !== fact.before) {
       this.statuses.set(fact.node, fact.after);
       this.changes.set(fact.node, fact.ref);
@@ -168,7 +208,7 @@ export abstract class PerNode<T extends ProtocolTypes, RuleId extends string> im
     for (const it of this.monitorsOf(fact.node)) it.handled(fact, handler);
   }
 
-  crashed(fact: Facts['crash'], handler: Handler<T>): void {
+  crashed(fact: Facts['crash'], handler: MonitoredHandler<T>): void {
     for (const it of this.monitorsOf(fact.node)) it.crashed(fact, handler);
     this.running.delete(fact.node);
     this.statuses.delete(fact.node);

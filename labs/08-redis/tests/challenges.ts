@@ -29,7 +29,7 @@ const confirmedKept = property<{ holders: NodeId[]; isAwaited: boolean; confirme
       const holders = abc.filter((id) => (id === node ? after?.data.length : state.holders.includes(id)));
       if (holders.length > 0 || state.confirmed === null) return { ...state, holders };
       return new Violation(
-        { facts: [state.confirmed, ref] },
+        { facts: [state.confirmed, ref], subject: { kind: 'status', path: ['data'] } },
         `WAIT confirmed the write of x, but ${node} has now discarded the last copy.`,
       );
     },

@@ -1,5 +1,5 @@
 /** The picture of state: each server's position, data and lost writes, and what sentinels and cluster nodes believe. */
-import { type Box, type DrawPicture, legendOf, mentions, type NodeView, type PictureRow, showValue } from '#course';
+import { type Box, type DetailedViolation, type DrawPicture, legendOf, type NodeView, type PictureRow } from '#course';
 import type { SentinelStatus } from '../messages.ts';
 import type { ClusterTypes, RedisTypes } from './index.ts';
 
@@ -40,15 +40,16 @@ const lostBy = ({ node, shard, data, written }: Server, all: readonly Server[]) 
     return data.get(key) !== value && !all.some(explains);
   });
 
-function columnsOf(all: readonly Server[], violation: string): Column[] {
+function columnsOf(all: readonly Server[], violation: DetailedViolation | undefined): Column[] {
   const copiesOf = (key: string, { data }: Server) => all.filter((it) => it.data.get(key) === data.get(key)).length;
   const isDisputed = (key: string) =>
     all.some((a) => all.some((b) => a.shard === b.shard && a.data.get(key) !== b.data.get(key)));
   const keys = [...new Set(all.flatMap((it) => [...it.data.keys(), ...it.written.keys()]))].sort();
-  // A sentence quotes a key, unless it is a plain word.
-  const isNamed = (key: string) =>
-    violation.includes(showValue(key)) || (/^\w+$/.test(key) && mentions(violation, key));
-  const shown = [...new Set([...keys.filter(isNamed), ...keys.filter(isDisputed), ...keys])].slice(0, KEYS_MAX).sort();
+  const shown = [
+    ...new Set([...keys.filter((key) => key === violation?.details.key), ...keys.filter(isDisputed), ...keys]),
+  ]
+    .slice(0, KEYS_MAX)
+    .sort();
   const position: BoxOf = ({ replId, offset }) =>
     offset !== undefined && {
       text: `${brief(replId ?? 'none')}:${offset}`,
@@ -102,7 +103,7 @@ function sentinelRow(
   return { node, summary: `sentinel, epoch ${currentEpoch}`, boxes: [{ column: 0, span, text, colour }] };
 }
 
-export const picture: DrawPicture<RedisTypes> = (nodes, violation) => {
+export const picture: DrawPicture<RedisTypes> = (nodes, _sentence, violation) => {
   // A server's status and options are those of a cluster node, with some fields missing.
   const servers = nodes.flatMap((it) => (it.status?.data ? serverOf(it as NodeView<ClusterTypes>) : []));
   const columns = columnsOf(servers, violation);

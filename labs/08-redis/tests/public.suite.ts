@@ -1,7 +1,17 @@
 /** Lab 08's public tests: for each part, short scenarios and a storm. */
-import { propertyTest, script, showValue, type Test, times } from '#course';
-import { unconfirmed } from './causes/replication.ts';
-import { saying } from './causes/run.ts';
+import {
+  causeOf,
+  type Description,
+  type Json,
+  propertyTest,
+  script,
+  showValue,
+  type Test,
+  times,
+  violationKind,
+} from '#course';
+import { unconfirmed } from './causes/commands.ts';
+import { awaits } from './causes/run.ts';
 import * as redis from './index.ts';
 import { cap } from './scenarios/cap.ts';
 import { duties } from './scenarios/duties.ts';
@@ -9,7 +19,7 @@ import { failoverTimes } from './scenarios/failover-times.ts';
 import { losses } from './scenarios/losses.ts';
 import { opinions } from './scenarios/opinions.ts';
 
-const { ask, crash, expect, heal, hold, may, output, reboot, restart, sendsMatching, status, wait } = script;
+const { ask, crash, expect, heal, hold, may, output, reboot, restart, sendsMatching, wait } = script;
 const { get, judging, rules, set, LONG_ENOUGH, PERIOD, calm } = redis;
 
 const replies = (
@@ -33,7 +43,7 @@ const cluster = redis.clusterOf([2, 2, 1]);
 const asking = (id: number) => ({ ...get(id, y), asking: true });
 
 /** What CLUSTER KEYSLOT says about these keys. */
-export const keySlots = new Map([
+const keySlots = new Map([
   ['', 0],
   ['123456789', 12739],
   ['foo', 12182],
@@ -47,6 +57,15 @@ export const keySlots = new Map([
   ['foo}', 15679],
 ]);
 
+const showSlot = ({ slot }: { slot: number | undefined }) => `Redis puts this key in slot ${slot}.`;
+const wrongSlotOfTag = violationKind(showSlot);
+
+export function checkSlot([key]: readonly Json[], answer: Json): Description | undefined {
+  const slot = keySlots.get(String(key));
+  if (answer === slot) return undefined;
+  return /[{}]/.test(String(key)) ? wrongSlotOfTag({ slot }) : showSlot({ slot });
+}
+
 /** `source` and `target` are the masters of the two shards after the failover. */
 const deathsDuringMove = [
   { side: 'source', dying: 'a1', source: 'a2', target: 'b1' },
@@ -56,7 +75,7 @@ const deathsDuringMove = [
 const writesStreamed = redis.statement('replication', 'result', {
   id: 'writes-streamed',
   rule: 'On a healthy network, a write reaches the replicas and is confirmed within one round trip.',
-  cause: [saying('did not answer wait', unconfirmed)],
+  cause: [{ text: unconfirmed, if: awaits('waited') }],
 });
 
 /** Once both replicas have had time to connect, WAIT confirms a write without waiting for a periodic message. */
@@ -124,14 +143,7 @@ export const publicTests: readonly Test[] = [
       wait(2.5 * PERIOD),
       ask('a', set(1, 'x')),
       wait(10),
-      crash('a'),
-      wait(14 * PERIOD),
-      restart('a'),
-      expect(
-        status('a', (it) => Object(it).master !== null),
-        13 * PERIOD,
-        'a was down for 14 periods, and is still a master 13 periods after its return.',
-      ),
+      redis.returnsAsReplica('a', { downFor: 14, within: 13 }),
     ],
   }),
   ...duties.B,
@@ -146,18 +158,15 @@ export const publicTests: readonly Test[] = [
       id: 'key-slot',
       rule: "A key's hash slot is the CRC-16 of its hash tag, or else of the whole key, modulo 16384.",
       cause: [
-        {
-          saying: ['{', '}'],
-          text: 'The tag runs from the first { to the first } after it, and counts only if it is not empty.',
-        },
+        causeOf(
+          wrongSlotOfTag,
+          'The tag runs from the first { to the first } after it, and counts only if it is not empty.',
+        ),
       ],
     }),
     call: { file: 'cluster-node.ts', export: 'keySlot' },
     cases: { table: [...keySlots.keys()].map((key) => [key]) },
-    check([key], answer) {
-      const slot = keySlots.get(String(key));
-      return answer === slot ? undefined : `Redis puts this key in slot ${slot}.`;
-    },
+    check: checkSlot,
   }),
   redis.recovery({
     part: 'C',

@@ -1,39 +1,34 @@
-/** Part B's findings. */
+/** Findings about sentinels: their opinions, their configurations, and failovers that stop. */
+import { type NodeId, received, sent, sentIn } from '#course';
 import { list, onlyFrom, showRole } from '../rules/common.ts';
 import { majorityOf } from '../worlds/nodes.ts';
+import { lastElection } from './elections.ts';
 import {
-  at,
-  bootUpTo,
   type Finding,
   firstOrInterrupted,
   forgotten,
-  isAmong,
-  isBoot,
-  lastElection,
+  type Handler,
   lastOfEach,
   lately,
   msBetween,
-  type Ran,
+  ofNode,
   type Run,
-  received,
-  sent,
   since,
-  viewOf,
 } from './run.ts';
 
 const sentinelsIn = ({ nodes }: Run) => nodes.filter(({ role, isUp }) => role === 'sentinel' && isUp);
-const promotionsIn = (handlers: readonly Ran[]) =>
-  sent(handlers, 'replicaOf').filter(({ message, after }) => message.master === null && after?.sees);
+const promotionsIn = (handlers: readonly Handler[]) =>
+  sent(handlers, 'replicaOf').filter(({ by, message }) => message.master === null && by.after?.sees);
 
-export function earlySuspicion(run: Run): Finding {
+export function staleSuspicion(run: Run): Finding {
   const { second } = run;
   if (!second) return undefined;
   const { node, before } = second;
-  const [reply] = sent([second], 'downReply');
-  if (reply && reply.message.master !== before?.master)
-    return `The reply is about ${reply.message.master}, but ${node}'s master is ${before?.master}.`;
-  const change = bootUpTo(run, second).findLast((it) => !isBoot(it) && it.before?.master !== it.after?.master);
-  if (!change || msBetween(change, second) > (viewOf(run, node)?.options.downAfter ?? 0)) return undefined;
+  const reply = sentIn(second, 'downReply');
+  if (reply && reply.master !== before?.master)
+    return `The reply is about ${reply.master}, but ${node}'s master is ${before?.master}.`;
+  const change = run.bootUpTo(second).findLast((it) => !it.isBoot && it.before?.master !== it.after?.master);
+  if (!change || msBetween(change, second) > (run.viewOf(node)?.options.downAfter ?? 0)) return undefined;
   return (
     `${node} changed its master from ${change.before?.master} to ${change.after?.master} in #${change.n}. Check ` +
     'whether a suspicion or a timer that was about the old master has carried over.'
@@ -45,8 +40,8 @@ export function invalidOpinions(run: Run): Finding {
   const { second } = run;
   const master = second?.before?.master;
   if (!second || master !== second.after?.master) return undefined;
-  const validity = 6 * (viewOf(run, second.node)?.options.period ?? 0);
-  const replies = received(bootUpTo(run, second), 'downReply');
+  const validity = 6 * (run.viewOf(second.node)?.options.period ?? 0);
+  const replies = received(run.bootUpTo(second), 'downReply');
   const latest = [
     ...lastOfEach(replies.filter(({ message }) => message.master === master)),
     ...lastOfEach(replies.filter(({ message }) => message.master !== master && message.isDown)),
@@ -66,18 +61,18 @@ export function wrongEpochAnnounced(run: Run): Finding {
   const { first, second } = run;
   if (!first || !second?.after) return undefined;
   const { master, configEpoch, currentEpoch } = second.after;
-  const promotion = promotionsIn(bootUpTo(run, second)).findLast(({ n }) => n > first.n);
+  const promotion = promotionsIn(run.bootUpTo(second)).findLast(({ by }) => by.n > first.n);
   if (!promotion || promotion.to !== master || configEpoch !== currentEpoch) return undefined;
   return (
-    `${second.node} promoted ${master} in #${promotion.n}, but announced that with its currentEpoch instead of the ` +
-    'epoch that it had won.'
+    `${second.node} promoted ${master} in #${promotion.by.n}, but announced that with its currentEpoch instead of ` +
+    'the epoch that it had won.'
   );
 }
 
 export function secondChoice({ first, second }: Run): Finding {
   const [order] = promotionsIn(first ? [first] : []);
-  if (!order || order.node !== second?.node) return undefined;
-  const promoted = `${order.node} promoted ${order.to} in #${order.n}`;
+  if (!order || order.by.node !== second?.node) return undefined;
+  const promoted = `${order.by.node} promoted ${order.to} in #${order.by.n}`;
   if (promotionsIn([second]).length > 0)
     return `${promoted}. It may repeat that order, but another choice needs a new epoch.`;
   if (second.message?.type !== 'pong' || second.from !== second.after?.master) return undefined;
@@ -86,12 +81,12 @@ export function secondChoice({ first, second }: Run): Finding {
 
 export function wentBack(run: Run): Finding {
   const { second } = run;
-  if (!second || isBoot(second)) return forgotten(run, firstOrInterrupted(run), 'the configuration');
+  if (!second || second.isBoot) return forgotten(run, firstOrInterrupted(run), 'the configuration');
   const { node, n, message, after } = second;
   if (message?.type === 'hello' && message.configEpoch === after?.configEpoch)
     return `${node} adopted the hello in #${n}, although it already had a newer configuration.`;
-  const own = sent(bootUpTo(run, second), 'askVote').find((it) => it.message.epoch === after?.configEpoch);
-  return own && `${node} finished its attempt from #${own.n}, which the newer configuration should have ended.`;
+  const own = sent(run.bootUpTo(second), 'askVote').find((it) => it.message.epoch === after?.configEpoch);
+  return own && `${node} finished its attempt from #${own.by.n}, which the newer configuration should have ended.`;
 }
 
 export function epochCopied({ second }: Run): Finding {
@@ -103,20 +98,22 @@ export function epochCopied({ second }: Run): Finding {
 }
 
 /** Whether the sentinel saw its master as up when it refused a vote, and has never voted in that state. */
-export function votesOnlyIfDown({ handlers, second }: Run): boolean {
-  const seesUp = (it: Ran) => it.before?.sees === 'up';
-  return !!second && seesUp(second) && !sent(at(handlers, second.node), 'vote').some(seesUp);
+export function votesOnlyIfDown(run: Run): boolean {
+  const { second } = run;
+  const seesUp = (it: Handler) => it.before?.sees === 'up';
+  return !!second && seesUp(second) && !sent(run.handlersOf(second.node), 'vote').some(({ by }) => seesUp(by));
 }
 
-/** For a sentinel that must see SDOWN. The violation starts with its name. */
-export function silenceUnnoticed(run: Run): Finding {
-  const sentinel = viewOf(run, run.because.split(' ')[0]);
-  return sentinel?.status?.sees === 'up' ? notStanding(run, [sentinel.node]) : undefined;
+/** For a sentinel that must see SDOWN. */
+export function silenceUnnoticed(run: Run, { node }: { node: NodeId }): Finding {
+  return run.viewOf(node)?.status?.sees === 'up' ? furthestOpinion(run, [node]) : undefined;
 }
+
+export const notStanding = (run: Run, { node }: { node: NodeId }): Finding => furthestOpinion(run, [node]);
 
 /** How far the sentinels have got towards an attempt, according to `sees`. */
-export function notStanding(run: Run, nodes = run.wait?.nodes ?? []): Finding {
-  const views = nodes.flatMap((it) => viewOf(run, it) ?? []);
+function furthestOpinion(run: Run, nodes: readonly NodeId[]): Finding {
+  const views = nodes.flatMap((it) => run.viewOf(it) ?? []);
   const [furthest] = ['odown', 'sdown', 'up'].flatMap((sees) => views.filter(({ status }) => status?.sees === sees));
   if (!furthest?.status) return undefined;
   const { node } = furthest;
@@ -126,15 +123,15 @@ export function notStanding(run: Run, nodes = run.wait?.nodes ?? []): Finding {
   return `${node}'s status says ODOWN, so look at what starts an attempt, and at how long it waits first.`;
 }
 
-/** Finds the step at which the failovers stop, from the last step backwards. */
+/** Finds the stage at which the failovers stop, from the last one backwards. */
 export function stuckFailover(run: Run): Finding {
   const sentinels = sentinelsIn(run);
   const ids = sentinels.map(({ node }) => node);
   const recent = lately(run);
   const order = promotionsIn(recent).at(-1);
   if (order) {
-    const server = viewOf(run, order.to);
-    const promotes = `${order.node} promotes ${order.to} in #${order.n}`;
+    const server = run.viewOf(order.to);
+    const promotes = `${order.by.node} promotes ${order.to} in #${order.by.n}`;
     if (!server?.isUp) return `${promotes}, but ${order.to} is down.`;
     return server.status?.master === null && !sentinels.some(({ status }) => status?.master === order.to)
       ? `${promotes}, and ${order.to} is a master, but no sentinel names it.`
@@ -142,13 +139,13 @@ export function stuckFailover(run: Run): Finding {
   }
   const { sentinels: all = [], quorum = 0 } = sentinels[0]?.options ?? {};
   // A lone sentinel has nobody to ask, so only its status shows that it stands.
-  const stands = (it: Ran) =>
+  const stands = (it: Handler) =>
     all.length === 1
       ? (it.after?.currentEpoch ?? 0) > (it.before?.currentEpoch ?? 0)
-      : sent([it], 'askVote').length > 0;
+      : sentIn(it, 'askVote') !== undefined;
   const attempt = recent.findLast(stands);
   if (!attempt) {
-    const advice = notStanding(run, ids);
+    const advice = furthestOpinion(run, ids);
     return advice && `No sentinel has stood for election ${since(run.handlers.findLast(stands))}. ${advice}`;
   }
   const election = all.length === 1 ? { ...attempt, voters: [], split: undefined } : lastElection(run, ids);
@@ -173,10 +170,10 @@ export function uncorrected(run: Run): Finding {
   const recent = lately(run);
   const pong = received(recent, 'pong').findLast(({ from }) => from === server);
   if (!pong) {
-    const ping = sent(run.handlers, 'ping').findLast(({ to }) => to === server);
-    return isAmong(recent, ping) ? undefined : `No sentinel has pinged ${server} ${since(ping)}.`;
+    const ping = sent(run.handlers, 'ping').findLast(({ to }) => to === server)?.by;
+    return ping && recent.includes(ping) ? undefined : `No sentinel has pinged ${server} ${since(ping)}.`;
   }
-  if (pong.message.master !== viewOf(run, server)?.status?.master) return undefined;
+  if (pong.message.master !== run.viewOf(server)?.status?.master) return undefined;
   if (server === master && pong.message.master === null)
     return `${sentinel?.node} still names ${server} as the master, so it has no reason to demote it.`;
   const learns = `The pong in #${pong.n} tells ${pong.node} that ${server} is ${showRole(pong.message.master)}`;
@@ -184,8 +181,8 @@ export function uncorrected(run: Run): Finding {
     return pong.after?.sees === 'up'
       ? `${learns}, yet ${pong.node} regards ${server} as up. Only a pong with \`master: null\` is a valid reply.`
       : stuckFailover(run);
-  if (!viewOf(run, master)?.isUp) return stuckFailover(run);
-  if (received(at(recent, server), 'replicaOf').length > 0) return undefined;
+  if (!run.viewOf(master)?.isUp) return stuckFailover(run);
+  if (received(ofNode(recent, server), 'replicaOf').length > 0) return undefined;
   const order = sent(run.handlers, 'replicaOf').findLast((it) => it.to === server && it.message.master === master);
-  return `${learns}, but no sentinel has told ${server} to follow ${master} ${since(order)}.`;
+  return `${learns}, but no sentinel has told ${server} to follow ${master} ${since(order?.by)}.`;
 }

@@ -1,5 +1,5 @@
 /** What must be true in the end. Each function takes the nodes that are up, and says what is still missing. */
-import { type NodeId, showName } from '#course';
+import { type Missed, type NodeId, showName, violationKind } from '#course';
 import type { ClusterStatus, SentinelStatus, ServerStatus } from '../../messages.ts';
 import { slotOf } from '../worlds/nodes.ts';
 import { isAt, nameOf, showPosition, showRole } from './common.ts';
@@ -8,13 +8,38 @@ type Status = ServerStatus | SentinelStatus | ClusterStatus;
 export type Statuses = ReadonlyMap<NodeId, Status | null>;
 
 /** Becomes an `Overdue`. Worlds ask after every change of a status, and know nothing about events. */
-export interface Lack {
-  readonly because: string;
+export interface Lack extends Missed {
   readonly nodes: readonly NodeId[];
-  readonly duty: string;
   /** The wait began when this node crashed or last changed its status. Default: with the last fault. */
   readonly after?: NodeId;
 }
+
+export const namesDeadMaster = violationKind(
+  ({ master }: { master: NodeId }) => `Every running sentinel still names ${master}, which is down.`,
+);
+export const hasUncorrectedRole = violationKind(
+  ({ node, follows, master }: { node: NodeId; follows: NodeId | null; master: NodeId }) =>
+    `Every running sentinel names ${master} as the master, but ${node} is ${showRole(follows)}.`,
+);
+export const followsDeadMaster = violationKind(
+  ({ node, master }: { node: NodeId; master: NodeId }) => `${node} has not replaced ${master}, which is down.`,
+);
+export const disagreeAboutOwner = violationKind(
+  ({ slot, nodes: [one, other], owners }: { slot: number; nodes: NodeId[]; owners: (NodeId | undefined)[] }) =>
+    `${one} and ${other} disagree about the owner of slot ${slot}: ` +
+    `${one} names ${owners[0] ?? 'nobody'}, and ${other} names ${owners[1]}.`,
+);
+export const keepsOldOwner = violationKind(
+  ({ node, slot, owner, isDown }: { node: NodeId; slot: number; owner: NodeId; isDown: boolean }) =>
+    `${node} still assigns slot ${slot} to ${nameOf(owner, node)}${isDown ? ', which is down' : ''}.`,
+);
+const keepsMovedKey = violationKind(
+  ({ node, key, slot, owner }: { node: NodeId; key: string; slot: number; owner: NodeId }) =>
+    `${node} still has ${showName(key)}, although slot ${slot} has moved to ${owner}.`,
+);
+
+/** A status with these fields would end the wait. There is no pattern if different ones would. */
+const statusWith = (pattern?: object) => ({ kind: 'status', pattern }) as const;
 
 const having = <Field extends string>(statuses: Statuses, field: Field) =>
   new Map(
@@ -29,10 +54,11 @@ export function replicaBehind(statuses: Statuses): Lack | undefined {
     const master = servers.get(status.master ?? '');
     if (master?.master === null && !isAt(status, master))
       return {
-        because:
-          `${node} is at ${showPosition(status)}, ` + `but its master ${status.master} is at ${showPosition(master)}.`,
+        description:
+          `${node} is at ${showPosition(status)}, but its master ${status.master} ` + `is at ${showPosition(master)}.`,
         nodes: [node],
-        duty: `catch up with ${status.master}`,
+        must: `catch up with ${status.master}`,
+        absent: statusWith({ replId: master.replId, offset: master.offset }),
         after: node,
       };
   }
@@ -46,23 +72,26 @@ export function masterMissing(statuses: Statuses): Lack | undefined {
   for (const [other, status] of others)
     if (status.master !== master)
       return {
-        because: `${sentinel} names ${master} as the master, but ${other} names ${status.master}.`,
+        description: `${sentinel} names ${master} as the master, but ${other} names ${status.master}.`,
         nodes: [sentinel, other],
-        duty: 'agree on the master',
+        must: 'agree on the master',
+        absent: statusWith(),
       };
   if (!statuses.has(master))
     return {
-      because: `Every running sentinel still names ${master}, which is down.`,
+      description: namesDeadMaster({ master }),
       nodes: [sentinel, ...others.map(([other]) => other)],
-      duty: `replace ${master}`,
+      must: `replace ${master}`,
+      absent: statusWith(),
       after: master,
     };
   for (const [node, status] of having(statuses, 'data'))
     if (status.master !== (node === master ? null : master))
       return {
-        because: `Every running sentinel names ${master} as the master, but ${node} is ${showRole(status.master)}.`,
+        description: hasUncorrectedRole({ node, follows: status.master, master }),
         nodes: [node],
-        duty: node === master ? 'become the master' : `follow ${master}`,
+        must: node === master ? 'become the master' : `follow ${master}`,
+        absent: statusWith({ master: node === master ? null : master }),
       };
   return undefined;
 }
@@ -72,17 +101,19 @@ export function ownerMissing(statuses: Statuses): Lack | undefined {
   for (const [node, { master, offset, slots }] of nodes) {
     if (master !== null && offset > 0 && !statuses.has(master))
       return {
-        because: `${node} has not replaced ${master}, which is down.`,
+        description: followsDeadMaster({ node, master }),
         nodes: [node],
-        duty: `replace ${master}`,
+        must: `replace ${master}`,
+        absent: statusWith({ master: null }),
         after: master,
       };
     for (const [slot, { owner, epoch }] of slots.entries()) {
       if (master === null && owner[0] === node[0] && !statuses.has(owner))
         return {
-          because: `${node} has replaced ${owner}, which is down, but has not claimed slot ${slot}.`,
+          description: `${node} has replaced ${owner}, which is down, but has not claimed slot ${slot}.`,
           nodes: [node],
-          duty: `claim slot ${slot}`,
+          must: `claim slot ${slot}`,
+          absent: statusWith({ slots: { [slot]: { owner: node } } }),
           after: owner,
         };
       const first = nodes[0]?.[1].slots[slot];
@@ -91,11 +122,10 @@ export function ownerMissing(statuses: Statuses): Lack | undefined {
       const other = nodes[0]?.[0] ?? node;
       if (first?.owner !== owner && !isStuck)
         return {
-          because:
-            `${other} and ${node} disagree about the owner of slot ${slot}: ` +
-            `${other} names ${first?.owner ?? 'nobody'}, and ${node} names ${owner}.`,
+          description: disagreeAboutOwner({ slot, nodes: [other, node], owners: [first?.owner, owner] }),
           nodes: [other, node],
-          duty: `agree on the owner of slot ${slot}`,
+          must: `agree on the owner of slot ${slot}`,
+          absent: statusWith(),
         };
     }
   }
@@ -109,9 +139,10 @@ export function epochShared(statuses: Statuses): Lack | undefined {
     if (epoch === undefined) continue;
     if (masters.has(epoch))
       return {
-        because: `${masters.get(epoch)} and ${node} still share the configuration epoch ${epoch}.`,
+        description: `${masters.get(epoch)} and ${node} still share the configuration epoch ${epoch}.`,
         nodes: [masters.get(epoch) ?? node, node],
-        duty: 'resolve their epoch collision',
+        must: 'resolve their epoch collision',
+        absent: statusWith(),
       };
     masters.set(epoch, node);
   }
@@ -126,19 +157,20 @@ export function moveUnfinished(
   for (const [node, { slots, data }] of having(statuses, 'slots'))
     for (const [slot, target] of moves) {
       const owner = slots[slot]?.owner ?? '';
-      const down = owner === '' || statuses.has(owner) ? '' : ', which is down';
       if (!target.includes(owner) || !statuses.has(owner))
         return {
-          because: `${node} still assigns slot ${slot} to ${nameOf(owner, node)}${down}.`,
+          description: keepsOldOwner({ node, slot, owner, isDown: owner !== '' && !statuses.has(owner) }),
           nodes: [owner, ...target].filter((it) => statuses.has(it)),
-          duty: `finish moving slot ${slot}`,
+          must: `finish moving slot ${slot}`,
+          absent: statusWith(),
         };
       const left = target.includes(node) ? undefined : data.find(([key]) => slotOf(key, slots.length) === slot);
       if (left)
         return {
-          because: `${node} still has ${showName(left[0])}, although slot ${slot} has moved to ${owner}.`,
+          description: keepsMovedKey({ node, key: left[0], slot, owner }),
           nodes: [node],
-          duty: `delete ${showName(left[0])}`,
+          must: `delete ${showName(left[0])}`,
+          absent: statusWith(),
         };
     }
   return undefined;

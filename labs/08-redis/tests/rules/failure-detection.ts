@@ -1,10 +1,21 @@
 /** Part C: whom a node hears from, and what follows for its flags and for its clients. */
-import { type Handler, type Moment, showMs as ms, type NodeId, NodeMonitor, ROUNDING } from '#course';
+import {
+  type HandlerEvidence,
+  type Millis,
+  type Moment,
+  type MonitoredHandler,
+  showMs as ms,
+  type NodeId,
+  NodeMonitor,
+  ROUNDING,
+  violationKind,
+} from '#course';
 import type { ClusterOptions, CommandOf, MessageOf, Owner, Reply } from '../../messages.ts';
 import type { ClusterTypes } from '../protocol.ts';
 import { majorityOf, slotOf } from '../worlds/nodes.ts';
 import { showReply } from './commands.ts';
 import { nameOf, only, onlyFrom } from './common.ts';
+import { hadTime, type Late, unsent, wrongOutput, wrongSend, wrongStatus } from './evidence.ts';
 import type { RuleId } from './statements.ts';
 
 /** The master of each shard: the member that owns a slot with the highest epoch. */
@@ -18,6 +29,59 @@ interface Heartbeat extends Moment {
   /** According to the recipient's table at the time. */
   readonly isFromMaster: boolean;
 }
+
+type Send = MonitoredHandler<ClusterTypes>['sends'][number];
+type Output = MonitoredHandler<ClusterTypes>['outputs'][number];
+
+type Suspicion = { node: NodeId; suspect: NodeId };
+
+export const suspectsEarly = violationKind(
+  ({ node, suspect, silence }: Suspicion & { silence: Millis }) =>
+    `${node} reported ${suspect} after only ${ms(silence)} of silence.`,
+);
+export const doesNotSuspect = violationKind(
+  ({ node, suspect, silence }: Suspicion & { silence: Millis }) =>
+    `${node} did not list ${suspect} in \`suspects\` after ${ms(silence)} without a heartbeat from it.`,
+);
+export const flagsWithoutMajority = violationKind(
+  ({ node, suspect, reporters, majority }: Suspicion & { reporters: NodeId[]; majority: number }) =>
+    `${node} flagged ${suspect} FAIL. That takes ${majority} masters, ` +
+    `and it had ${onlyFrom(reporters, node, 'valid report')}.`,
+);
+export const doesNotFlag = violationKind(
+  (it: Suspicion & Late) => `${hadTime(it)}, but did not flag ${it.suspect}, which a majority of masters suspected.`,
+);
+export const ignoresFail = violationKind(
+  ({ node, suspect }: Suspicion) => `${node} did not flag ${suspect}, although a fail message named it.`,
+);
+export const flagsItself = violationKind(({ node }: { node: NodeId }) => `${node} flagged itself FAIL.`);
+
+/** `owner`: that of the slot, according to the node's table. */
+type Answer = { node: NodeId; type: 'get' | 'set'; slot: number; owner: NodeId | undefined; reply: Reply };
+
+const showAnswer = ({ node, type, slot, reply }: Answer) =>
+  `${node} answered a ${type} in slot ${slot} with ${showReply(reply)}`;
+
+export const servesForeignSlot = violationKind(
+  (it: Answer) => `${showAnswer(it)}, but knows that ${it.owner} owns it.`,
+);
+export const servesInMinority = violationKind(
+  (it: Answer & { masters: number; reached: NodeId[] }) =>
+    `${showAnswer(it)}, but of the ${it.masters} masters it was in touch with ${only(it.reached, it.node)}.`,
+);
+export const servesEarly = violationKind(
+  (it: Answer & { waited: Millis }) =>
+    `${showAnswer(it)} only ${ms(it.waited)} after reaching a majority. It may have been replaced.`,
+);
+export const redirectsWrongly = violationKind(
+  (it: Answer & { reply: { slot: number; node: NodeId } }) =>
+    `${showAnswer(it)} (slot ${it.reply.slot}, ${it.reply.node}), but its table names ${nameOf(it.owner, it.node)}.`,
+);
+export const staysDown = violationKind(
+  (it: Answer & { waited: Millis }) =>
+    `${showAnswer(it)}, although for ${ms(it.waited)} it had been in touch with a majority of the masters, ` +
+    'and had flagged no master FAIL.',
+);
 
 export class FailureMonitor extends NodeMonitor<ClusterTypes, { readonly isMoving: (key: string) => boolean }, RuleId> {
   private readonly peers = this.options.shards.flat().filter((it) => it !== this.self);
@@ -38,7 +102,7 @@ export class FailureMonitor extends NodeMonitor<ClusterTypes, { readonly isMovin
   /** When it regained one. `announced`: its first heartbeat since. */
   private rejoined: (Moment & { announced?: Moment }) | undefined;
 
-  protected judge(handler: Handler<ClusterTypes>): void {
+  protected judge(handler: MonitoredHandler<ClusterTypes>): void {
     const { from, message, request, sends, outputs } = handler;
     const { before, after, now } = this;
     const newlyFlagged = this.newlyFlagged(handler);
@@ -57,13 +121,13 @@ export class FailureMonitor extends NodeMonitor<ClusterTypes, { readonly isMovin
     }
     if (after !== before) this.noteDoubt();
     this.judgeFlags(handler, newlyFlagged, unsupported);
-    const heartbeat = sends.find((it) => it.message.type === 'heartbeat')?.message;
+    const heartbeat = sends.find((it) => it.message.type === 'heartbeat');
     this.noteIsolation();
     if (heartbeat && this.rejoined) this.rejoined.announced ??= this.now;
-    if (heartbeat?.type === 'heartbeat')
-      for (const node of this.peers) this.judgeSuspicion(node, heartbeat.suspects.includes(node));
+    if (heartbeat?.message.type === 'heartbeat')
+      for (const node of this.peers) this.judgeSuspicion(node, heartbeat, heartbeat.message.suspects);
     if (request?.type === 'get' || request?.type === 'set')
-      for (const { value } of outputs) if (value.id === request.id) this.judgeReply(request, value);
+      for (const it of outputs) if (it.value.id === request.id) this.judgeReply(request, it);
   }
 
   private maySuspect(node: NodeId): boolean {
@@ -109,7 +173,7 @@ export class FailureMonitor extends NodeMonitor<ClusterTypes, { readonly isMovin
   }
 
   /** This includes a node that it announces as failed, and then clears because the message is that node's heartbeat. */
-  private newlyFlagged({ from, message, sends }: Handler<ClusterTypes>): NodeId[] {
+  private newlyFlagged({ from, message, sends }: MonitoredHandler<ClusterTypes>): NodeId[] {
     const { before, after } = this;
     const isCleared =
       message?.type === 'heartbeat' && sends.some(({ message: it }) => it.type === 'fail' && it.node === from);
@@ -118,28 +182,42 @@ export class FailureMonitor extends NodeMonitor<ClusterTypes, { readonly isMovin
 
   /** `unsupported`: the newly flagged nodes that a majority had not reported before this handler. */
   private judgeFlags(
-    { message, sends }: Handler<ClusterTypes>,
+    { message, sends }: MonitoredHandler<ClusterTypes>,
     newlyFlagged: readonly NodeId[],
     unsupported: readonly NodeId[],
   ): void {
-    const { before, after } = this;
+    const { self, before, after } = this;
+    const wrongFlag = (node: NodeId) =>
+      wrongStatus(after.failed.includes(node) ? ['failed', after.failed.indexOf(node)] : ['failed']);
     const told = message?.type === 'fail' && message.node !== this.self ? message.node : undefined;
     if (told !== undefined) this.flagged.set(told, this.now);
     if (told !== undefined && this.mustSuspect(told) && !after.failed.includes(told))
-      this.fail('failures-detected', `did not flag ${told}, although a fail message named it`);
-    for (const { message: sent } of sends)
+      this.fail('failures-detected', wrongFlag(told), ignoresFail({ node: self, suspect: told }));
+    for (const send of sends) {
+      const sent = send.message;
       if (sent.type === 'fail' && !before.failed.includes(sent.node) && !newlyFlagged.includes(sent.node))
-        this.fail('majority-flags', `announced that ${sent.node} has failed, but has not flagged it`);
-    if (after.failed.includes(this.self)) return this.fail('failures-detected', 'flagged itself FAIL');
+        this.fail(
+          'majority-flags',
+          wrongSend(send),
+          `${self} announced that ${sent.node} has failed, but has not flagged it.`,
+        );
+    }
+    if (after.failed.includes(self))
+      return this.fail('failures-detected', wrongFlag(self), flagsItself({ node: self }));
     for (const node of newlyFlagged) {
       if (node === told) continue;
       const reporters = this.validReporters(node);
-      if (unsupported.includes(node) && reporters.length < this.majority)
+      if (unsupported.includes(node) && reporters.length < this.majority) {
+        // If the handler has cleared the flag again, only its message shows it.
+        const evidence: HandlerEvidence = after.failed.includes(node)
+          ? wrongFlag(node)
+          : { subject: { kind: 'send', matching: { type: 'fail', node } } };
         this.fail(
           'majority-flags',
-          `flagged ${node} FAIL. That takes ${this.majority} masters, ` +
-            `and it had ${onlyFrom(reporters, this.self, 'valid report')}`,
+          evidence,
+          flagsWithoutMajority({ node: self, suspect: node, reporters, majority: this.majority }),
         );
+      }
       this.unannounced.add(node);
       this.flagged.set(node, this.now);
       this.exercised('majority-flags');
@@ -148,7 +226,11 @@ export class FailureMonitor extends NodeMonitor<ClusterTypes, { readonly isMovin
     for (const node of this.unannounced) {
       const isSent = sends.some(({ message: it }) => it.type === 'fail' && it.node === node);
       if (isSent || !after.failed.includes(node)) this.unannounced.delete(node);
-      this.deadline('election-in-time', this.unannounced.has(node), this.periods(2), `send fail about ${node}`);
+      this.deadline('election-in-time', `announce ${node}`, this.unannounced.has(node), this.periods(2), (waited) => ({
+        must: `send fail about ${node}`,
+        ...unsent({ type: 'fail', node }, this.peers),
+        description: `${hadTime({ node: self, waited })}, but did not send fail about ${node}.`,
+      }));
     }
     for (const node of this.peers)
       if (this.maySuspect(node) || this.returned.get(node) === this.now) this.judgeDelay(node);
@@ -165,18 +247,24 @@ export class FailureMonitor extends NodeMonitor<ClusterTypes, { readonly isMovin
       !this.after.failed.includes(node) &&
       this.mustSuspect(node) &&
       this.reporters(node, counts).length >= this.majority;
-    this.deadline('election-in-time', isDue, this.periods(2), `flag ${node}, which a majority of masters suspected`);
+    this.deadline('election-in-time', `flag ${node}`, isDue, this.periods(2), (waited) => ({
+      must: `flag ${node}`,
+      absent: { kind: 'status' },
+      description: doesNotFlag({ node: this.self, suspect: node, waited }),
+    }));
   }
 
-  private judgeSuspicion(node: NodeId, isReported: boolean): void {
+  private judgeSuspicion(node: NodeId, heartbeat: Send, suspects: readonly NodeId[]): void {
     const last = this.heartbeats.get(node) ?? this.boot;
-    if (!isReported && this.mustSuspect(node))
+    const isReported = suspects.includes(node);
+    if (!isReported && this.mustSuspect(node)) {
+      const description = doesNotSuspect({ node: this.self, suspect: node, silence: this.age(last) });
       this.overdue(
         'election-in-time',
-        `did not list ${node} in \`suspects\` after ${ms(this.age(last))} without a heartbeat from it`,
-        `suspect ${node}`,
+        { must: `suspect ${node}`, ...unsent({ type: 'heartbeat' }, this.peers), description },
         last,
       );
+    }
     if (this.maySuspect(node) || this.isValid(this.returned.get(node), this.periods(1))) return;
     if (this.before.failed.includes(node) || this.after.failed.includes(node)) {
       const since = Math.max(
@@ -187,48 +275,61 @@ export class FailureMonitor extends NodeMonitor<ClusterTypes, { readonly isMovin
       if (last.at - since > 2 * this.options.nodeTimeout + this.periods(2))
         this.overdue(
           'failures-detected',
-          `still flags ${node} FAIL, long after its heartbeats resumed`,
-          `clear ${node}'s FAIL flag`,
+          {
+            must: `clear ${node}'s FAIL flag`,
+            absent: { kind: 'status' },
+            description: `${this.self} still flags ${node} FAIL, long after its heartbeats resumed.`,
+          },
           this.returned.get(node) ?? last,
         );
     } else if (isReported)
-      this.fail('majority-flags', `reported ${node} after only ${ms(this.age(last))} of silence`, last);
+      this.fail(
+        'majority-flags',
+        wrongSend(heartbeat, ['suspects', suspects.indexOf(node)]),
+        suspectsEarly({ node: this.self, suspect: node, silence: this.age(last) }),
+        last,
+      );
   }
 
-  private judgeReply({ type, key }: CommandOf<'get' | 'set'>, reply: Reply): void {
-    const slot = slotOf(key, this.options.slots.length);
+  private judgeReply({ type, key }: CommandOf<'get' | 'set'>, output: Output): void {
+    const { self, rejoined, options } = this;
+    const reply = output.value;
+    const slot = slotOf(key, options.slots.length);
     const owner = this.after.slots[slot]?.owner;
-    const answered = `answered a ${type} in slot ${slot} with ${showReply(reply)}`;
+    const answer = { node: self, type, slot, owner, reply };
+    const insteadOf = (is: Reply['type']) => wrongOutput(output, ['type'], { is });
     if (reply.type === 'ok' || reply.type === 'value') {
-      if (owner !== this.self && !this.shared.isMoving(key))
-        this.fail('owner-serves', `${answered}, but knows that ${owner} owns it`);
-      if (this.reached().length < this.majority && !this.isValid(this.connected, this.periods(1)))
+      if (owner !== self && !this.shared.isMoving(key))
+        this.fail('owner-serves', insteadOf('moved'), servesForeignSlot(answer));
+      const reached = this.reached();
+      if (reached.length < this.majority && !this.isValid(this.connected, this.periods(1)))
         this.fail(
           'minority-stops',
-          `${answered}, but of the ${this.masters.length} masters ` +
-            `it was in touch with ${only(this.reached(), this.self)}`,
+          insteadOf('error'),
+          servesInMinority({ ...answer, masters: this.masters.length, reached }),
         );
-      const { rejoined, options } = this;
-      const early = `${answered} only ${ms(this.age(rejoined))} after reaching a majority. It may have been replaced`;
+      const waited = this.age(rejoined);
       const hasAsked = rejoined?.announced && this.age(rejoined.announced) >= options.period / 10 - ROUNDING;
-      if (this.age(rejoined) < options.period - ROUNDING && !hasAsked) this.fail('minority-stops', early, rejoined);
+      if (waited < options.period - ROUNDING && !hasAsked)
+        this.fail('minority-stops', insteadOf('error'), servesEarly({ ...answer, waited }), rejoined);
       this.exercised('owner-serves');
     } else if (reply.type === 'moved') {
-      if (reply.slot !== slot || reply.node !== owner || owner === this.self)
-        this.fail(
-          'clients-redirected',
-          `${answered} (slot ${reply.slot}, ${reply.node}), but its table names ${nameOf(owner, this.self)}`,
-        );
+      const fail = (evidence: HandlerEvidence) =>
+        this.fail('clients-redirected', evidence, redirectsWrongly({ ...answer, reply }));
+      if (reply.slot !== slot) fail(wrongOutput(output, ['slot'], { is: slot }));
+      else if (owner === self) fail(wrongOutput(output));
+      else if (reply.node !== owner) fail(wrongOutput(output, ['node'], { is: owner }));
       this.exercised('clients-redirected');
     } else if (showReply(reply) === 'CLUSTERDOWN') {
-      if (this.age(this.doubted) > this.options.nodeTimeout + this.periods(2))
-        this.fail(
-          'clients-redirected',
-          `${answered}, although for ${ms(this.age(this.doubted))} it had been in touch with a majority of the ` +
-            'masters, and had flagged no master FAIL',
-        );
+      const waited = this.age(this.doubted);
+      if (waited > options.nodeTimeout + this.periods(2))
+        this.fail('clients-redirected', wrongOutput(output), staysDown({ ...answer, waited }));
       this.exercised('minority-stops');
-    } else if (!this.shared.isMoving(key) && (owner !== this.self || showReply(reply) !== 'NOREPLICAS'))
-      this.fail('clients-redirected', `${answered}. Its table names ${nameOf(owner, this.self)}`);
+    } else if (!this.shared.isMoving(key) && (owner !== self || showReply(reply) !== 'NOREPLICAS'))
+      this.fail(
+        'clients-redirected',
+        owner === self ? wrongOutput(output) : insteadOf('moved'),
+        `${showAnswer(answer)}. Its table names ${nameOf(owner, self)}.`,
+      );
   }
 }

@@ -1,5 +1,5 @@
 /** Part B: what a sentinel knows, worked out from the messages that it has received. */
-import { type Handler, type Moment, type NodeId, NodeMonitor, ROUNDING, Votes } from '#course';
+import { type Moment, type MonitoredHandler, type NodeId, NodeMonitor, ROUNDING, Votes } from '#course';
 import type { MessageOf } from '../../messages.ts';
 import type { SentinelTypes } from '../protocol.ts';
 import { majorityOf } from '../worlds/nodes.ts';
@@ -9,8 +9,8 @@ export type Configuration = Pick<MessageOf<'hello'>, 'master' | 'configEpoch'>;
 
 export class Epochs {
   readonly votes = new Votes();
-  /** The server that was promoted or named in each epoch. */
-  readonly masters = new Map<number, Moment & { readonly master: NodeId }>();
+  /** The server that was promoted or named in each epoch, and the sentinel that did so first. */
+  readonly masters = new Map<number, Moment & { readonly master: NodeId; readonly by: NodeId }>();
   /** The highest configuration epoch that each sentinel has shown. */
   readonly shown = new Map<NodeId, Moment & Configuration>();
 }
@@ -50,7 +50,7 @@ export abstract class SentinelKnowledge extends NodeMonitor<SentinelTypes, Epoch
   protected attempt: Attempt | undefined;
   protected highestEpoch = 0;
 
-  protected noteMessage({ from, message }: Handler<SentinelTypes>): void {
+  protected noteMessage({ from, message }: MonitoredHandler<SentinelTypes>): void {
     const { now, before } = this;
     if (this.isBooting) this.shared.votes.use(this.self, before.currentEpoch);
     if (message?.type === 'pong') {

@@ -1,9 +1,24 @@
 /** Part C: the slot table, and the elections that change it. */
-import { type Handler, type Moment, showMs as ms, type NodeId, NodeMonitor, ROUNDING, replyIn, Votes } from '#course';
+import {
+  type Description,
+  type HandlerEvidence,
+  type Millis,
+  type Moment,
+  type MonitoredHandler,
+  showMs as ms,
+  type NodeId,
+  NodeMonitor,
+  ROUNDING,
+  type Subject,
+  sentIn,
+  Votes,
+  violationKind,
+} from '#course';
 import type { Claim, MessageOf, Owner } from '../../messages.ts';
 import type { ClusterTypes } from '../protocol.ts';
 import { majorityOf } from '../worlds/nodes.ts';
 import { list, nameOf, showRole } from './common.ts';
+import { fallsSilent, hadTime, type Late, unsent, votesTwice, wrongSend, wrongStatus } from './evidence.ts';
 import { mastersOf } from './failure-detection.ts';
 import type { RuleId } from './statements.ts';
 
@@ -27,6 +42,80 @@ type Outage = Moment & { rank: number };
 
 const isSame = (a: Owner | undefined, b: Owner): boolean => a?.owner === b.owner && a.epoch === b.epoch;
 
+type Send = MonitoredHandler<ClusterTypes>['sends'][number];
+
+const HEARTBEAT = ['heartbeat'];
+
+/** These three are for a sentence about `node`. */
+const showRow = (row: Owner | undefined, node: NodeId) => `${nameOf(row?.owner, node)} (epoch ${row?.epoch})`;
+const showClaim = ({ owner, epoch }: Owner, node: NodeId) =>
+  `${owner === node ? 'its own' : `${owner}'s`} claim (epoch ${epoch})`;
+const showReplaced = (claim: Owner, newer: Owner, node: NodeId) =>
+  `it knows that ${showClaim(newer, node)} has replaced ${showClaim(claim, node)}`;
+
+/** A new row in the node's table. `old` is undefined at a boot. */
+type Change = { node: NodeId; slot: number; old: Owner | undefined; row: Owner };
+type OwnClaim = { node: NodeId; slot: number; epoch: number };
+
+function showChange({ node, slot, old, row }: Change): string {
+  if (old === undefined) return `${node} booted with slot ${slot} assigned to ${showRow(row, node)}`;
+  if (old.owner === row.owner) return `${node} changed the epoch of slot ${slot} from ${old.epoch} to ${row.epoch}`;
+  return `${node} gave slot ${slot} to ${showRow(row, node)}`;
+}
+
+const showOwnClaim = ({ node, slot, epoch }: OwnClaim) => `${node} claimed slot ${slot} in epoch ${epoch}`;
+
+export const takesOlderRow = violationKind(
+  (it: Change & { known: Owner }) => `${showChange(it)}, although it had known of ${showClaim(it.known, it.node)}.`,
+);
+export const takesUnclaimedRow = violationKind(
+  (it: Change) => `${showChange(it)}, although no claim that had just arrived said so.`,
+);
+export const ignoresClaim = violationKind(
+  ({ node, slot, claim }: { node: NodeId; slot: number; claim: Owner }) =>
+    `${node} ignored the newer claim that assigns slot ${slot} to ${showRow(claim, node)}.`,
+);
+export const withholdsUpdate = violationKind(
+  ({ node, to, claim, newer }: { node: NodeId; to: NodeId; claim: Owner; newer: Owner }) =>
+    `${node} did not tell ${to} of a newer claim, although ${showReplaced(claim, newer, node)}.`,
+);
+export const hasWrongRole = violationKind(
+  ({ node, follows, master }: { node: NodeId; follows: NodeId | null; master: NodeId | undefined }) =>
+    `${node} is ${showRole(follows)}, but its table makes ${master === node ? 'it' : master} the master of its shard.`,
+);
+export const bootsWithPartOfClaim = violationKind(
+  ({ node, slot, owner }: { node: NodeId; slot: number; owner: NodeId | undefined }) =>
+    `${node} restarted as a master, but left slot ${slot} with ${owner}.`,
+);
+export const choosesOldEpoch = violationKind(
+  ({ node, epoch, known }: { node: NodeId; epoch: number; known: number }) =>
+    `${node} chose ${epoch} as a new epoch, although it knew of epoch ${known}.`,
+);
+export const claimsWithoutStanding = violationKind(
+  (it: OwnClaim) => `${showOwnClaim(it)} without having stood in that epoch since it booted.`,
+);
+export const claimsWithoutVotes = violationKind(
+  (it: OwnClaim & { voters: NodeId[]; needed: number }) =>
+    `${showOwnClaim(it)} with the votes of ${list(it.voters)}, but it needs ${it.needed}.`,
+);
+export const replacesOtherMaster = violationKind(
+  (it: OwnClaim & { master: NodeId; votedOut: NodeId }) =>
+    `${showOwnClaim(it)} from ${it.master}, but the votes were for replacing ${it.votedOut}.`,
+);
+export const standsUnsynchronised = violationKind(
+  ({ node }: { node: NodeId }) => `${node} asked for votes, although it has copied nothing since its boot.`,
+);
+export const standsBeforeItsTurn = violationKind(
+  ({ node, waited, rank }: { node: NodeId; waited: Millis; rank: number }) =>
+    `${node} stood only ${ms(waited)} after it had flagged its master FAIL, although its rank was at least ${rank}.`,
+);
+export const doesNotStand = violationKind(
+  (it: Late) => `${hadTime(it)}, but did not ask for votes, although its master was flagged FAIL.`,
+);
+export const doesNotTakeOver = violationKind(
+  (it: Late) => `${hadTime(it)}, but did not take over, although a majority had voted for it.`,
+);
+
 export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
   private readonly nodes = this.options.shards.flat();
   private readonly shard = this.options.shards[this.shardOf(this.self)] ?? [];
@@ -48,25 +137,7 @@ export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
     return this.options.shards.findIndex((it) => it.includes(node));
   }
 
-  private showRow(row: Owner | undefined): string {
-    return `${nameOf(row?.owner, this.self)} (epoch ${row?.epoch})`;
-  }
-
-  private showClaim({ owner, epoch }: Owner): string {
-    return `${owner === this.self ? 'its own' : `${owner}'s`} claim (epoch ${epoch})`;
-  }
-
-  private showReplaced(claim: Owner, newer: Owner): string {
-    return `it knows that ${this.showClaim(newer)} has replaced ${this.showClaim(claim)}`;
-  }
-
-  private showChange(slot: number, old: Owner, row: Owner): string {
-    if (this.isBooting) return `booted with slot ${slot} assigned to ${this.showRow(row)}`;
-    if (old.owner === row.owner) return `changed the epoch of slot ${slot} from ${old.epoch} to ${row.epoch}`;
-    return `gave slot ${slot} to ${this.showRow(row)}`;
-  }
-
-  protected judge(handler: Handler<ClusterTypes>): void {
+  protected judge(handler: MonitoredHandler<ClusterTypes>): void {
     const { from, message, sends } = handler;
     const { before, after } = this;
     // A handler may start an election that is due before it reads the message.
@@ -80,20 +151,22 @@ export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
     if (message?.type === 'askFailover') this.judgeVote(handler, message);
     const { outage } = this;
     this.noteOutage();
-    this.periodic('election-in-time', 'heartbeat', this.nodes);
-    for (const { to, message: sent } of sends) {
+    this.periodic('election-in-time', HEARTBEAT, this.nodes, fallsSilent);
+    for (const send of sends) {
+      const { to, message: sent } = send;
       if (sent.type === 'heartbeat') this.told.set(to, this.now);
       if (sent.type === 'askFailover' && !this.elections.has(sent.epoch))
-        this.judgeStanding(sent, this.outage ?? outage, earlierEpoch);
-      if (sent.type === 'vote') this.noteVote(to, sent.epoch);
-      if ('claim' in sent) this.judgeClaim(sent);
+        this.judgeStanding(send, sent, this.outage ?? outage, earlierEpoch);
+      if (sent.type === 'vote') this.noteVote(send, sent.epoch);
+      if ('claim' in sent) this.judgeClaim(send, sent);
     }
     this.judgeProgress(handler);
   }
 
-  protected override interrupted({ from, message, sends }: Handler<ClusterTypes>): void {
-    for (const { to, message: sent } of sends) {
-      if (sent.type === 'vote') this.noteVote(to, sent.epoch);
+  protected override interrupted({ from, message, sends }: MonitoredHandler<ClusterTypes>): void {
+    for (const send of sends) {
+      const sent = send.message;
+      if (sent.type === 'vote') this.noteVote(send, sent.epoch);
       if ('claim' in sent) for (const slot of sent.claim.slots) this.show(slot, sent.claim);
     }
     if (message !== null && 'asked' in message) this.shared.replIds.add(message.replId);
@@ -115,101 +188,152 @@ export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
     return this.before.slots.find((row, slot) => row.epoch > epoch && slots.includes(slot));
   }
 
-  private judgeGossip(handler: Handler<ClusterTypes>, message: MessageOf<'heartbeat' | 'update'>): void {
+  private judgeGossip(handler: MonitoredHandler<ClusterTypes>, message: MessageOf<'heartbeat' | 'update'>): void {
+    const node = this.self;
     const { claim } = message;
     if (claim.owner !== this.self) this.takenEpochs.add(claim.epoch);
     for (const slot of claim.slots)
       if ((this.after.slots[slot]?.epoch ?? -1) < claim.epoch)
-        this.fail('claims-spread', `ignored the newer claim that assigns slot ${slot} to ${this.showRow(claim)}`);
+        this.fail(
+          'claims-spread',
+          wrongStatus(['slots', slot, 'epoch'], { atLeast: claim.epoch }),
+          ignoresClaim({ node, slot, claim }),
+        );
     if (message.type === 'update') return;
     this.highestEpoch = Math.max(this.highestEpoch, message.currentEpoch);
     if (this.shard.includes(handler.from)) this.siblings.set(handler.from, { ...this.now, says: message });
     const newer = this.newerThan(claim);
-    if (newer && (replyIn(handler, 'update')?.claim.epoch ?? -1) <= claim.epoch)
+    if (newer && (sentIn(handler, 'update', handler.from)?.claim.epoch ?? -1) <= claim.epoch)
       this.fail(
         'claims-spread',
-        `did not tell ${handler.from} of a newer claim, although ${this.showReplaced(claim, newer)}`,
+        unsent({ type: 'update' }, [handler.from]),
+        withholdsUpdate({ node, to: handler.from, claim, newer }),
       );
   }
 
-  private judgeClaim(message: MessageOf<'heartbeat' | 'update' | 'askFailover'>): void {
-    const { before, after } = this;
+  private judgeClaim(send: Send, message: MessageOf<'heartbeat' | 'update' | 'askFailover'>): void {
+    const { self, before, after, highestEpoch } = this;
     const { claim, type } = message;
-    for (const slot of claim.slots)
-      if (!isSame(after.slots[slot], claim) && !isSame(before.slots[slot], claim))
-        this.fail(
-          'newest-claim-wins',
-          `said that slot ${slot} belongs to ${this.showRow(claim)}, ` +
-            `but its table names ${this.showRow(after.slots[slot])}`,
-        );
+    for (const slot of claim.slots) {
+      const row = after.slots[slot];
+      if (isSame(row, claim) || isSame(before.slots[slot], claim)) continue;
+      this.fail(
+        'newest-claim-wins',
+        row?.owner === claim.owner
+          ? wrongSend(send, ['claim', 'epoch'], { is: row.epoch })
+          : wrongSend(send, ['claim', 'slots', claim.slots.indexOf(slot)]),
+        `${self} said that slot ${slot} belongs to ${showRow(claim, self)}, but its table names ${showRow(row, self)}.`,
+      );
+    }
     if (type === 'update' || after !== before) return;
+    const master = after.master ?? self;
     const omitsSlot = after.slots.some((row, slot) => isSame(row, claim) && !claim.slots.includes(slot));
-    if (claim.owner !== (after.master ?? this.self) || omitsSlot)
-      this.fail('claims-spread', `did not put the whole claim of its shard's master into its ${type}`);
+    if (claim.owner !== master || omitsSlot)
+      this.fail(
+        'claims-spread',
+        claim.owner === master
+          ? wrongSend(send, ['claim', 'slots'])
+          : wrongSend(send, ['claim', 'owner'], { is: master }),
+        `${self} did not put the whole claim of its shard's master into its ${type}.`,
+      );
     if (type !== 'heartbeat') return;
-    const fail = (what: string) => this.fail('claims-spread', `sent a heartbeat with ${what}`);
-    if (message.offset !== after.offset) fail(`offset ${message.offset}, but is at offset ${after.offset}`);
-    else if (message.currentEpoch < this.highestEpoch)
-      fail(`currentEpoch ${message.currentEpoch}, although it had received ${this.highestEpoch}`);
+    if (message.offset !== after.offset)
+      this.fail(
+        'claims-spread',
+        wrongSend(send, ['offset'], { is: after.offset }),
+        `${self} sent a heartbeat with offset ${message.offset}, but is at offset ${after.offset}.`,
+      );
+    else if (message.currentEpoch < highestEpoch)
+      this.fail(
+        'claims-spread',
+        wrongSend(send, ['currentEpoch'], { atLeast: highestEpoch }),
+        `${self} sent a heartbeat with currentEpoch ${message.currentEpoch}, although it had received ${highestEpoch}.`,
+      );
   }
 
-  private judgeTable(handler: Handler<ClusterTypes>): void {
-    const { before, after, nodes } = this;
+  private judgeTable(handler: MonitoredHandler<ClusterTypes>): void {
+    const { self: node, before, after, nodes } = this;
     const claim = handler.message !== null && 'claim' in handler.message ? handler.message.claim : undefined;
     after.slots.forEach((row, slot) => {
       const old = before.slots[slot] ?? row;
       if (!this.isBooting && isSame(old, row)) return;
       const shown = this.show(slot, row);
-      const fail = (why: string) => this.fail('newest-claim-wins', `${this.showChange(slot, old, row)}, ${why}`, shown);
+      const change = { node, slot, old: this.isBooting ? undefined : old, row };
       const losesTie = row.epoch === old.epoch && nodes.indexOf(row.owner) > nodes.indexOf(old.owner);
-      if (row.epoch < shown.epoch || losesTie) fail(`although it had known of ${this.showClaim(shown)}`);
+      if (row.epoch < shown.epoch || losesTie) {
+        const evidence = losesTie
+          ? wrongStatus(['slots', slot, 'owner'], { is: old.owner })
+          : wrongStatus(['slots', slot, 'epoch'], { atLeast: shown.epoch });
+        const description = takesOlderRow({ ...change, known: shown });
+        this.fail('newest-claim-wins', { ...evidence, effects: this.undoneWrites(shown) }, description, shown);
+      }
       if (this.isBooting) return;
       if (isSame(claim, row) && claim?.slots.includes(slot)) {
         this.exercised('newest-claim-wins');
         this.exercised('claims-spread');
       } else if (row.owner === this.self) this.judgeOwnClaim(handler, slot, old, row.epoch);
-      else fail('although no claim that had just arrived said so');
+      else this.fail('newest-claim-wins', wrongStatus(['slots', slot], { is: old }), takesUnclaimedRow(change), shown);
       this.changed = this.now;
     });
     const master = mastersOf([this.shard], after.slots)[0];
-    if ((after.master ?? this.self) !== master) {
-      const who = master === this.self ? 'it' : master;
-      this.fail('owner-serves', `is ${showRole(after.master)}, but its table makes ${who} the master of its shard`);
-    }
+    if ((after.master ?? node) !== master)
+      this.fail(
+        'owner-serves',
+        wrongStatus(['master'], { is: master === node ? null : master }),
+        hasWrongRole({ node, follows: after.master, master }),
+      );
     const left = after.slots.findIndex(({ owner }) => owner !== this.self && this.shard.includes(owner));
     if (this.isBooting && master === this.self && left >= 0)
-      this.fail('claims-spread', `restarted as a master, but left slot ${left} with ${after.slots[left]?.owner}`);
+      this.fail(
+        'claims-spread',
+        wrongStatus(['slots', left, 'owner'], { is: node }),
+        bootsWithPartOfClaim({ node, slot: left, owner: after.slots[left]?.owner }),
+      );
   }
 
-  private judgeOwnClaim({ request }: Handler<ClusterTypes>, slot: number, old: Owner, epoch: number): void {
+  private judgeOwnClaim({ request }: MonitoredHandler<ClusterTypes>, slot: number, old: Owner, epoch: number): void {
     const { master } = this.before;
     const election = this.elections.get(epoch);
-    const fail = (why: string) => this.fail('masters-elect', `claimed slot ${slot} in epoch ${epoch} ${why}`, election);
+    const claim = { node: this.self, slot, epoch };
+    const fail = (description: Description, evidence = wrongStatus(['slots', slot], { is: old })) =>
+      this.fail('masters-elect', evidence, description, election);
     if (!this.shard.includes(old.owner) && !this.handedOver.has(slot))
-      fail(`from ${old.owner}, which is in another shard`);
+      fail(`${showOwnClaim(claim)} from ${old.owner}, which is in another shard.`);
     else if (master === null || request?.type === 'takeover') {
       const hasReason = request?.type === 'takeover' || this.takenEpochs.has(old.epoch) || this.handedOver.size > 0;
-      if (hasReason) this.judgeNewEpoch(epoch, this.highestEpoch);
-      else fail(`although nobody shared its epoch ${old.epoch}`);
-    } else if (election === undefined) fail('without having stood in that epoch since it booted');
+      if (hasReason)
+        this.judgeNewEpoch(epoch, this.highestEpoch, (above) => wrongStatus(['slots', slot, 'epoch'], { above }));
+      else fail(`${showOwnClaim(claim)} although nobody shared its epoch ${old.epoch}.`);
+    } else if (election === undefined)
+      // If it has stood in another epoch, it may be right to take the slot.
+      fail(claimsWithoutStanding(claim), this.asked && wrongStatus(['slots', slot, 'epoch']));
     else if (election.votes.size < this.majority)
-      fail(`with the votes of ${list(election.votes)}, but it needs ${this.majority}`);
-    else if (election.master !== master) fail(`from ${master}, but the votes were for replacing ${election.master}`);
+      fail(claimsWithoutVotes({ ...claim, voters: [...election.votes], needed: this.majority }));
+    else if (election.master !== master) fail(replacesOtherMaster({ ...claim, master, votedOut: election.master }));
     else {
       this.exercised('masters-elect');
       this.exercised('election-in-time');
     }
   }
 
-  /** `heard`: the highest `currentEpoch` in the heartbeats that it had read. */
-  private judgeNewEpoch(epoch: number, heard: number): void {
+  /** `heard`: the highest `currentEpoch` in the heartbeats that it had read. `tooLow` says where `epoch` shows. */
+  private judgeNewEpoch(epoch: number, heard: number, tooLow: (known: number) => HandlerEvidence): void {
     const known = Math.max(heard, ...this.before.slots.map((it) => it.epoch));
-    if (epoch <= known) this.fail('claims-spread', `chose ${epoch} as a new epoch, although it knew of epoch ${known}`);
+    if (epoch <= known) this.fail('claims-spread', tooLow(known), choosesOldEpoch({ node: this.self, epoch, known }));
   }
 
-  private noteVote(to: NodeId, epoch: number): void {
-    const first = this.shared.votes.give(this.self, epoch, to, this.now);
-    if (first) this.fail('masters-elect', `voted for both ${first.candidate} and ${to} in epoch ${epoch}`, first);
+  private noteVote(vote: Send, epoch: number): void {
+    const { to } = vote;
+    const first = this.shared.votes.give(this.self, epoch, { ...this.now, candidate: to, sent: vote.ref });
+    if (first) {
+      const evidence = { ...wrongSend(vote), effects: [first.sent, ...this.undoneWrites(first)] };
+      this.fail(
+        'masters-elect',
+        evidence,
+        votesTwice({ node: this.self, epoch, candidates: [first.candidate, to] }),
+        first,
+      );
+    }
     this.shared.voted.set(`${this.self} ${this.shardOf(to)}`, this.now);
   }
 
@@ -220,16 +344,22 @@ export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
     const isFlagged = before.failed.includes(claim.owner) || after.failed.includes(claim.owner);
     if (!isFlagged) return `it has not flagged ${nameOf(claim.owner, this.self)} FAIL`;
     const newer = this.newerThan(claim);
-    return newer && this.showReplaced(claim, newer);
+    return newer && showReplaced(claim, newer, this.self);
   }
 
-  private judgeVote(handler: Handler<ClusterTypes>, { epoch, claim }: MessageOf<'askFailover'>): void {
-    const vote = replyIn(handler, 'vote');
+  private judgeVote(handler: MonitoredHandler<ClusterTypes>, { epoch, claim }: MessageOf<'askFailover'>): void {
+    const vote = sentIn(handler, 'vote', handler.from);
     const objection = this.objectionTo(claim);
     if (vote !== undefined) {
-      const fail = (why: string) => this.fail('masters-elect', `voted for ${handler.from}, although ${why}`);
+      const fail = (why: string, field?: Pick<Subject, 'path' | 'expected'>) =>
+        this.fail(
+          'masters-elect',
+          { subject: { kind: 'send', matching: vote, ...field } },
+          `${this.self} voted for ${handler.from}, although ${why}.`,
+        );
       if (objection !== undefined) fail(objection);
-      else if (vote.epoch !== epoch) fail(`the request was not for epoch ${vote.epoch}`);
+      else if (vote.epoch !== epoch)
+        fail(`the request was not for epoch ${vote.epoch}`, { path: ['epoch'], expected: { is: epoch } });
       return;
     }
     // A refusal is wrong only if no design could have a reason for it.
@@ -248,7 +378,11 @@ export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
         claim.slots.every((slot) => isSame(slots[slot], claim)),
     );
     if (isRested && isEligible)
-      this.fail('election-in-time', `had no reason to refuse ${handler.from} its vote in epoch ${epoch}`);
+      this.fail(
+        'election-in-time',
+        unsent({ type: 'vote', epoch }, [handler.from]),
+        `${this.self} had no reason to refuse ${handler.from} its vote in epoch ${epoch}.`,
+      );
   }
 
   private noteOutage(): void {
@@ -276,39 +410,48 @@ export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
   }
 
   /** The same handler may have changed its master, before or after it stood. */
-  private judgeStanding({ epoch, claim }: MessageOf<'askFailover'>, outage: Outage | undefined, heard: number): void {
+  private judgeStanding(
+    request: Send,
+    { epoch, claim }: MessageOf<'askFailover'>,
+    outage: Outage | undefined,
+    heard: number,
+  ): void {
+    const node = this.self;
     this.elections.set(epoch, { ...this.now, master: claim.owner, votes: new Set() });
     this.asked = this.now;
-    this.judgeNewEpoch(epoch, heard);
+    this.judgeNewEpoch(epoch, heard, (above) => wrongSend(request, ['epoch'], { above }));
     this.exercised('best-stands-first');
     if (!this.shared.replIds.has(this.after.replId))
-      this.fail('masters-elect', 'asked for votes, although it has copied nothing since its boot', this.boot);
+      this.fail('masters-elect', wrongSend(request), standsUnsynchronised({ node }), this.boot);
     if (outage === undefined) {
       const why = this.before.master === null ? 'it was a master' : 'its master is not flagged FAIL';
-      this.fail('best-stands-first', `asked for votes, although ${why}`);
+      this.fail('best-stands-first', wrongSend(request), `${node} asked for votes, although ${why}.`);
     } else if (this.age(outage) < outage.rank * this.options.period - ROUNDING)
       this.fail(
         'best-stands-first',
-        `stood only ${ms(this.age(outage))} after it had flagged its master FAIL, ` +
-          `although its rank was at least ${outage.rank}`,
+        wrongSend(request),
+        standsBeforeItsTurn({ node, waited: this.age(outage), rank: outage.rank }),
         outage,
       );
   }
 
-  private judgeProgress({ request }: Handler<ClusterTypes>): void {
-    const { outage, after, options } = this;
-    if (request?.type === 'takeover' && after.master !== null) this.fail('claims-spread', 'ignored a takeover');
+  private judgeProgress({ request }: MonitoredHandler<ClusterTypes>): void {
+    const { self: node, outage, after, options } = this;
+    if (request?.type === 'takeover' && after.master !== null)
+      this.fail('claims-spread', wrongStatus(['master'], { is: null }), `${node} ignored a takeover.`);
     const isWaiting =
       outage !== undefined &&
       this.changed !== this.now &&
       this.shared.replIds.has(this.after.replId) &&
       this.age(this.asked) > 4 * options.nodeTimeout;
-    this.deadline(
-      'election-in-time',
-      isWaiting,
-      this.periods(this.shard.length + 1),
-      'ask for votes, although its master was flagged FAIL',
-    );
+    this.deadline('election-in-time', 'stand', isWaiting, this.periods(this.shard.length + 1), (waited) => ({
+      must: 'ask for votes',
+      ...unsent(
+        { type: 'askFailover', claim: { owner: after.master } },
+        mastersOf(options.shards, after.slots).filter((it) => it !== after.master),
+      ),
+      description: doesNotStand({ node, waited }),
+    }));
     const election = outage && this.elections.get(after.currentEpoch);
     const isOpen =
       !!election && election.at > Math.max(outage.at, this.changed.at) && this.age(election) < options.nodeTimeout;
@@ -316,6 +459,10 @@ export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
       isOpen &&
       mastersOf(options.shards, after.slots).filter((it) => election.votes.has(it) && !after.failed.includes(it))
         .length >= this.majority;
-    this.deadline('election-in-time', hasWon, this.periods(1), 'take over, although a majority had voted for it');
+    this.deadline('election-in-time', 'take over', hasWon, this.periods(1), (waited) => ({
+      must: 'take over',
+      absent: { kind: 'status', pattern: { master: null } },
+      description: doesNotTakeOver({ node, waited }),
+    }));
   }
 }

@@ -18,7 +18,7 @@ const durable = (cause: string) =>
         if (value.type === 'waited' && value.replicas > 0) return { ref, said: `${state.said}, and WAIT confirmed it` };
         if (value.type !== 'value' || value.value !== null || state.said === '') return state;
         return new Violation(
-          { facts: [state.ref, ref] },
+          { facts: [state.ref, ref], subject: { kind: 'output', path: ['value'], expected: { isNot: null } } },
           `${state.said}. Now x is gone. Your program did nothing wrong.`,
         );
       },

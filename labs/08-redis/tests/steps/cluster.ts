@@ -1,8 +1,8 @@
 /** The checks of part C. */
-import { type Json, lessonStep, type NodeId, type Script, script, times, withHint } from '#course';
+import { lessonStep, type NodeId, type Script, script, times, withHint } from '#course';
 import type { Claim, Message, MessageOf } from '../../messages.ts';
 import * as redis from '../index.ts';
-import { keySlots } from '../public.suite.ts';
+import { checkSlot } from '../public.suite.ts';
 import {
   answers,
   check,
@@ -29,10 +29,7 @@ const hashes = (hint: string, keys: string[]) =>
   withHint(hint, {
     call: { file: 'cluster-node.ts', export: 'keySlot' },
     cases: { table: keys.map((key) => [key]) },
-    check([key]: readonly Json[], answer: unknown) {
-      const slot = keySlots.get(String(key));
-      return answer === slot ? undefined : `Redis puts this key in slot ${slot}.`;
-    },
+    check: checkSlot,
   });
 
 /** The claims at the first boot. Only some checks have the fourth shard, which then owns slot 3 instead of a1. */

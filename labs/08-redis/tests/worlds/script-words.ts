@@ -1,10 +1,10 @@
 /** The lab's own words for scripts. Times are in ms. */
-import { type NodeId, type Script, typed } from '#course';
+import { type NodeId, type Script, typed, violationKind } from '#course';
 import type { Mark } from '../../messages.ts';
 import type { ClusterTypes } from '../protocol.ts';
 import { PERIOD, set } from './nodes.ts';
 
-const { ask, expect, output, sendsMatching, status, wait } = typed<ClusterTypes>().script;
+const { ask, crash, expect, output, restart, sendsMatching, status, wait } = typed<ClusterTypes>().script;
 
 /** The specification's "in the end". */
 export const IN_THE_END = 130 * PERIOD;
@@ -34,19 +34,35 @@ export const claimBy = (owners: readonly NodeId[], slot?: number) => ({
     slot === undefined && { fields: { type: 'heartbeat', claim: { owner: owners[0] ?? '' } } }),
 });
 
-export const replaced = (master: NodeId, ...replicas: NodeId[]) =>
-  expect(
-    claimBy(replicas),
-    IN_THE_END,
+export const noTakeover = violationKind(
+  ({ master, replicas }: { master: NodeId; replicas: NodeId[] }) =>
     `${master} can no longer be reached, but no heartbeat from ${replicas.join(' or ')} says that it has taken over.`,
-  );
+);
+export const replaced = (master: NodeId, ...replicas: NodeId[]) =>
+  expect(claimBy(replicas), IN_THE_END, noTakeover({ master, replicas }));
 
-export const handedOver = (slot: number, target: NodeId) =>
-  expect(
-    claimBy([target], slot),
-    IN_THE_END,
+export const noHandOver = violationKind(
+  ({ slot, target }: { slot: number; target: NodeId }) =>
     `The operator has started to move slot ${slot}, but no heartbeat from ${target} claims it.`,
-  );
+);
+export const handedOver = (slot: number, target: NodeId) =>
+  expect(claimBy([target], slot), IN_THE_END, noHandOver({ slot, target }));
+
+export const noDemotion = violationKind(
+  ({ node, downFor, within }: { node: NodeId; downFor: number; within: number }) =>
+    `${node} was down for ${downFor} periods, and is still a master ${within} periods after its return.`,
+);
+/** A master crashes, and becomes a replica after its return. These two times are in periods. */
+export const returnsAsReplica = (node: NodeId, { downFor, within }: { downFor: number; within: number }): Script => [
+  crash(node),
+  wait(downFor * PERIOD),
+  restart(node),
+  expect(
+    status(node, (it) => it.master !== null),
+    within * PERIOD,
+    noDemotion({ node, downFor, within }),
+  ),
+];
 
 /** The operator marks the slot at a master. `other` is any node of the shard at the other end. */
 export const setSlot = (id: number, slot: number, state: Mark['state'], other: NodeId) =>
