@@ -2,11 +2,13 @@
  * Runs of lab 04's solution and its known-wrong variants, and of a model of Multi-Paxos. With two proposers, p1 uses
  * even numbers and p2 odd.
  */
-import type { Fault, MessageFilter, NodeId, WorldPlan } from '#course';
+import { type Fault, filters, type MessageFilter, type NodeId, type WorldPlan } from '#course';
 import { type Figure, figure } from '#figure';
 import * as paxos from '#lab/04-single-decree-paxos';
 import * as multi from './multi-paxos.ts';
 import { realTimeOrder } from './safety.ts';
+
+const { delay, drop, duplicate } = filters;
 
 const proposalText = (proposal: paxos.Proposal | null) =>
   proposal === null ? 'null' : `${proposal.n}:${proposal.value}`;
@@ -29,22 +31,11 @@ const agents = (cast: paxos.Cast) => paxos.agents(cast).toSorted((a, b) => lanes
 /** Only the test's protocol is used, because it lets a variant replace any agent. */
 const common = { lab: '04', test: 'all-together', properties: [paxos.oneValueChosen], label, state };
 
-const drop = { kind: 'drop' } as const;
 const asked = (at: number, node: NodeId, value: string) => ({ at, node, request: paxos.propose(value) });
 const numbered = (n: number) => (message: unknown) => (message as { n?: number }).n === n;
-const lost = (type: string | string[], n: number, to: NodeId | NodeId[]): MessageFilter => ({
-  type,
-  to,
-  where: numbered(n),
-  then: drop,
-});
-const slow = (type: string, n: number, from: NodeId, to: NodeId, delay: number): MessageFilter => ({
-  type,
-  from,
-  to,
-  where: numbered(n),
-  then: { kind: 'deliver', delay },
-});
+const lost = (type: string | string[], n: number, to: NodeId | NodeId[]) => drop({ type, to, where: numbered(n) });
+const slow = (type: string, n: number, from: NodeId, to: NodeId, ms: number) =>
+  delay({ type, from, to, where: numbered(n) }, ms);
 const crash = (node: NodeId, at: number, restartAfter: number): Fault => ({ kind: 'crash', node, at, restartAfter });
 const bothPhases = ['prepare', 'accept'];
 
@@ -100,9 +91,9 @@ export const reusedNumber = figure({
     95,
     [
       lost(bothPhases, 1, 'a3'),
-      { type: 'promise', then: { kind: 'duplicate', copies: 1, spread: 50 } },
-      { type: 'accept', to: 'a2', window: [0, 40], then: drop },
-      { type: 'accept', to: 'a1', window: [40, 95], then: drop },
+      duplicate({ type: 'promise' }, 50),
+      drop({ type: 'accept', to: 'a2', window: [0, 40] }),
+      drop({ type: 'accept', to: 'a1', window: [40, 95] }),
     ],
     { requests: [asked(0, 'p1', 'x'), asked(55, 'p1', 'y')], faults: [crash('p1', 45, 5)] },
   ),
@@ -267,10 +258,7 @@ export const hole = figure({
     nodes: servers,
     network: {
       delay: 10,
-      filters: [
-        { from: 's1', to: 's3', then: drop },
-        { from: 's1', type: 'accept', window: [55, 65], then: drop },
-      ],
+      filters: [drop({ from: 's1', to: 's3' }), drop({ from: 's1', type: 'accept', window: [55, 65] })],
     },
     requests: [leads(0, 's1'), writes(25, 's1', 'x'), writes(60, 's1', 'y'), writes(75, 's1', 'z'), leads(120, 's3')],
     faults: [{ kind: 'crash', node: 's1', at: 110 }],
@@ -294,7 +282,7 @@ const readAtOldLeader = {
   state: logOnly,
   world: {
     nodes: servers,
-    network: { delay: 10, filters: [{ from: 's3', to: 's1', then: drop }] },
+    network: { delay: 10, filters: [drop({ from: 's3', to: 's1' })] },
     requests: [
       leads(0, 's1'),
       writes(25, 's1', 'x'),

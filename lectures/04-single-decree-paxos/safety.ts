@@ -29,7 +29,10 @@ export const realTimeOrder = property<Answered>({
       const earlier = state.atSubmission[id];
       if (earlier && applied < earlier.applied) {
         return new Violation(
-          { facts: [earlier.ref, ref] },
+          {
+            facts: [earlier.ref, ref],
+            subject: { kind: 'output', path: ['applied'], expected: { atLeast: earlier.applied } },
+          },
           `${node} answers without having applied slot ${earlier.applied}.`,
         );
       }

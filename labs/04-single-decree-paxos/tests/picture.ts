@@ -1,29 +1,24 @@
 /** Promises and acceptances: a column for each proposal number. It is drawn from messages, as the rules judge them. */
 import {
   type Box,
+  type DetailedViolation,
   type DrawPicture,
   explainsDashes,
   legendOf,
-  mentions,
   type NodeView,
   type PictureRow,
 } from '#course';
 import type { AcceptorStatus, LearnerStatus, Proposal, ProposerStatus } from '../messages.ts';
-import { acceptedIn, isAcceptor, isLearner, majorityOf, type PaxosTypes } from './protocol.ts';
+import { acceptedIn, isAcceptor, isLearner, keyOf, majorityOf, type PaxosTypes } from './protocol.ts';
 
 type Agent = NodeView<PaxosTypes>;
 
 const COLUMNS_MAX = 6;
 
-/** A sentence has other numbers too, such as counts and times. */
-const NAMED_NUMBER = /\b(?:number|proposal|promise[sd]?|prepare[sd]|refuses) (\d+)/g;
-
 const short = (value: string): string => ([...value].length <= 6 ? value : `${[...value].slice(0, 5).join('')}…`);
 
 /** Depends only on the value, so that it keeps its colour for the whole run. */
 const colourOf = (value: string): number => [...value].reduce((sum, letter) => sum + letter.charCodeAt(0), 1);
-
-const keyOf = ({ n, value }: Proposal): string => `${n} ${value}`;
 
 /** A report in a promise counts too, since a crash may have cut off the `accepted`. */
 const acceptedBy = ({ sent }: Agent): Proposal[] => sent.flatMap(({ message }) => acceptedIn(message) ?? []);
@@ -48,17 +43,23 @@ function chosenAmong(agents: readonly Agent[]): Map<string, Proposal> {
 
 const numbersSentBy = ({ sent }: Agent): number[] => sent.flatMap(({ message }) => ('n' in message ? message.n : []));
 
+/** As in messages, proposal numbers are the fields `n` and `promised`, at any depth. */
+const numbersIn = (value: unknown): number[] =>
+  Object.entries(typeof value === 'object' ? (value ?? {}) : {}).flatMap(([name, field]) =>
+    typeof field === 'number' && (name === 'n' || name === 'promised') ? field : numbersIn(field),
+  );
+
 /**
- * The numbers that the violation names, the last one of each agent that it names, the first with which each value was
+ * The numbers in the violation, the last one of each agent that it blames, the first with which each value was
  * chosen, and then the latest ones.
  */
-function numbersToShow(agents: readonly Agent[], chosen: readonly Proposal[], violation: string): number[] {
+function numbersToShow(agents: readonly Agent[], chosen: readonly Proposal[], violation?: DetailedViolation): number[] {
   const used = agents.flatMap(numbersSentBy);
   const firsts = new Map([...chosen].sort((a, b) => b.n - a.n).map(({ n, value }) => [value, n]));
   const latest = [...new Set(used)].sort((a, b) => b - a);
-  const named = Array.from(violation.matchAll(NAMED_NUMBER), ([, n]) => Number(n)).filter((n) => latest.includes(n));
-  const ofNamedAgents = agents.flatMap((it) => (mentions(violation, it.node) ? numbersSentBy(it).slice(-1) : []));
-  const byImportance = new Set([...named, ...ofNamedAgents, ...firsts.values(), ...latest]);
+  const named = numbersIn([violation?.details, violation?.absent?.pattern]).filter((n) => latest.includes(n));
+  const ofBlamed = agents.flatMap((it) => (violation?.nodes.includes(it.node) ? numbersSentBy(it).slice(-1) : []));
+  const byImportance = new Set([...named, ...ofBlamed, ...firsts.values(), ...latest]);
   return [...byImportance].slice(0, COLUMNS_MAX).sort((a, b) => a - b);
 }
 
@@ -81,7 +82,7 @@ function labelsOf({ role, status }: Agent): Omit<PictureRow, 'node' | 'boxes'> {
   return { summary: `learned ${short(learned)}`, badge, colour: colourOf(learned), isHighlighted: true };
 }
 
-export const picture: DrawPicture<PaxosTypes> = (agents, violation) => {
+export const picture: DrawPicture<PaxosTypes> = (agents, _sentence, violation) => {
   const chosen = chosenAmong(agents);
   const numbers = numbersToShow(agents, [...chosen.values()], violation);
 
@@ -93,36 +94,36 @@ export const picture: DrawPicture<PaxosTypes> = (agents, violation) => {
   });
 
   /** By number. Phase 2 comes second, so that it replaces phase 1. */
-  function stepsOf(agent: Agent): Map<number, Omit<Box, 'column'>> {
-    const steps = new Map<number, Omit<Box, 'column'>>();
-    for (const { n } of sentOfType(agent, 'prepare')) steps.set(n, { text: 'prepare', isTentative: true });
+  function boxesOf(agent: Agent): Map<number, Omit<Box, 'column'>> {
+    const byNumber = new Map<number, Omit<Box, 'column'>>();
+    for (const { n } of sentOfType(agent, 'prepare')) byNumber.set(n, { text: 'prepare', isTentative: true });
     for (const { n, accepted } of sentOfType(agent, 'promise'))
-      steps.set(n, {
+      byNumber.set(n, {
         text: 'promise',
         ...(accepted && { detail: `reports ${short(accepted.value)}` }),
         isTentative: true,
       });
-    for (const proposal of sentOfType(agent, 'accept')) steps.set(proposal.n, boxOf(proposal, 'accept'));
-    if (isAcceptor(agent.node)) for (const it of acceptedBy(agent)) steps.set(it.n, boxOf(it, 'accepted'));
-    if (!isLearner(agent.node)) return steps;
+    for (const proposal of sentOfType(agent, 'accept')) byNumber.set(proposal.n, boxOf(proposal, 'accept'));
+    if (isAcceptor(agent.node)) for (const it of acceptedBy(agent)) byNumber.set(it.n, boxOf(it, 'accepted'));
+    if (!isLearner(agent.node)) return byNumber;
     const heard = new Map<number, Set<string>>();
     for (const { boot, from, message } of agent.received) {
       if (boot !== agent.boot || message.type !== 'accepted') continue;
       const voters = (heard.get(message.n) ?? new Set<string>()).add(from);
       heard.set(message.n, voters);
-      steps.set(
+      byNumber.set(
         message.n,
         boxOf(message, `from ${voters.size > 2 ? `${voters.size} acceptors` : [...voters].join(', ')}`),
       );
     }
-    return steps;
+    return byNumber;
   }
 
   const rows = agents.map((agent): PictureRow => {
-    const steps = stepsOf(agent);
+    const byNumber = boxesOf(agent);
     const boxes = numbers.flatMap((n, column) => {
-      const step = steps.get(n);
-      return step === undefined ? [] : { column, ...step };
+      const box = byNumber.get(n);
+      return box === undefined ? [] : { column, ...box };
     });
     return { node: agent.node, ...labelsOf(agent), boxes };
   });
@@ -130,8 +131,8 @@ export const picture: DrawPicture<PaxosTypes> = (agents, violation) => {
 };
 
 /** In a report, it explains only what the boxes use. Elsewhere, one legend serves a whole run. */
-function legendFor(rows: readonly PictureRow[], violation: string): string {
-  const hasNews = rows.some(({ node, boxes }) => isLearner(node) && (violation === '' || boxes.length > 0));
+function legendFor(rows: readonly PictureRow[], violation?: DetailedViolation): string {
+  const hasNews = rows.some(({ node, boxes }) => isLearner(node) && (violation === undefined || boxes.length > 0));
   return legendOf(
     'Columns are proposal numbers.',
     hasNews && "A learner's boxes are the acceptances that it has heard of.",

@@ -145,12 +145,12 @@ const noDuel = property<{ readonly promised: { [acceptor: NodeId]: number }; los
       if (message.type === 'promise') state.promised[node] = message.n;
       return state;
     },
-    deliver(state, { node, from, message, ref }) {
+    deliver(state, { node, from, message, ref, sent }) {
       if (message.type !== 'accept' || message.n >= (state.promised[node] ?? 0)) return state;
       state.loser ??= from;
       if (state.loser === from) return state;
       return new Violation(
-        { facts: [ref] },
+        { facts: [ref], subject: { kind: 'send', in: sent }, nodes: [state.loser, from] },
         `${from} pre-empted ${state.loser}, and now ${state.loser} has pre-empted ${from}.`,
       );
     },

@@ -4,6 +4,7 @@
  */
 
 import {
+  type Absence,
   type Facts,
   type NodeId,
   type PropertyContext,
@@ -95,8 +96,20 @@ export const learnedIn = ({ value }: Facts<PaxosTypes>['output']): string | unde
 export const acceptedIn = (message: messages.PaxosMessage): messages.Proposal | null =>
   message.type === 'promise' ? message.accepted : message.type === 'accepted' ? message : null;
 
+export const keyOf = ({ n, value }: messages.Proposal): string => `${n} ${value}`;
+
 export const show = (proposal: messages.Proposal | null): string =>
   proposal === null ? 'nothing' : `proposal ${proposal.n} (${showName(proposal.value)})`;
+
+/** What is absent when a proposer should make an attempt, or go on with one. */
+export const anAttempt = (acceptors: readonly NodeId[]): Absence => ({
+  kind: 'send',
+  types: ['prepare', 'accept'],
+  to: acceptors,
+});
+
+/** What is absent when a learner should learn this value. */
+export const learningOf = (value: string): Absence => ({ kind: 'output', pattern: { type: 'learned', value } });
 
 /** An agent that has not reacted to a message after this many Δ is taken to have ignored it. */
 export const REACTION_MAX = 5;

@@ -14,7 +14,7 @@ const delays = (id: string, title: string, how: Led & { readonly distinguishedLe
   paxos.cost({
     id,
     title,
-    ownRule: how.leads ? paxos.stableProposer : paxos.decisionDelays,
+    ownRule: how.leads ? paxos.delaysAfterLead : paxos.decisionDelays,
     world: (draw) => paxos.decision(draw, { acceptors: within(draw, promises.acceptors, 'acceptors'), ...how }),
     fold: paxos.delays,
     unit: 'message delays',
@@ -25,7 +25,7 @@ const messages = (id: string, title: string, how: Led & { readonly acceptors: nu
   paxos.cost({
     id,
     title,
-    ownRule: paxos.messagesPerDecision,
+    ownRule: paxos.messagesInAll,
     world: (draw) => paxos.decision(draw, how),
     fold: how.leads ? paxos.messagesOfPhase2 : paxos.messages,
     unit: 'messages per decision',

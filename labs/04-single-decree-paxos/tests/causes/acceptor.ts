@@ -1,18 +1,15 @@
 /** Part A: what a failing run shows about an acceptor. */
-import { showName } from '#course';
-import { acceptedIn, isAcceptor, show } from '../protocol.ts';
-import { type Handler, lastBoot, occasionOf, type Run, receipts, recipients, sentIn } from './run.ts';
-
-/** The acceptor's handlers from its first statement up to the one that contradicts it. */
-const between = ({ handlers, first, second }: Run): Handler[] =>
-  first && second ? handlers.filter(({ node, n }) => node === second.node && first.n <= n && n <= second.n) : [];
+import { occasionOf, received, sentIn, showName } from '#course';
+import type { Proposal } from '../../messages.ts';
+import { isAcceptor, show } from '../protocol.ts';
+import { type Handler, type Run, recipients } from './run.ts';
 
 export function brokenPromise(run: Run): string | undefined {
   const { first, second } = run;
   const accepted = sentIn(second, 'accepted');
   if (first === undefined || second === undefined || first === second || accepted === undefined) return undefined;
   const { node } = second;
-  const lastBound = between(run).findLast(({ before }) => (before?.promised ?? 0) > accepted.n);
+  const lastBound = run.betweenFacts().findLast(({ before }) => (before?.promised ?? 0) > accepted.n);
   if (lastBound === second)
     return (
       `Before #${second.n}, the status of ${node} says that it has promised ${second.before?.promised}. Check how ` +
@@ -28,12 +25,11 @@ export function brokenPromise(run: Run): string | undefined {
 }
 
 /** The acceptor names a proposal that it was never sent. */
-export function alteredProposal({ handlers, second, because }: Run): string | undefined {
-  const said = second?.sends.map(({ message }) => acceptedIn(message)).find((it) => it !== null);
-  if (second === undefined || !said || !because.startsWith('Nobody asked')) return undefined;
-  const { node, boot } = second;
-  const own = handlers.filter((it) => it.node === node);
-  const asked = receipts(own, 'accept');
+export function alteredProposal(run: Run, { proposal: said }: { proposal: Proposal }): string | undefined {
+  if (run.second === undefined) return undefined;
+  const { node, boot } = run.second;
+  const own = run.handlersOf(node);
+  const asked = received(own, 'accept');
   const renumbered = asked.findLast(({ message }) => message.value === said.value);
   if (renumbered !== undefined)
     return (
@@ -57,7 +53,7 @@ export function lostAcceptance(run: Run): string | undefined {
   const kept = ({ after }: Handler) => show(after?.accepted ?? null);
   if (remembers(second.after))
     return `The status of ${node} shows ${kept(second)}, but the promise in #${second.n} does not report it.`;
-  const lost = between(run).findLast(({ before }) => remembers(before));
+  const lost = run.betweenFacts().findLast(({ before }) => remembers(before));
   if (lost === undefined)
     return first.event.cut
       ? undefined
@@ -73,7 +69,7 @@ export function lostAcceptance(run: Run): string | undefined {
 /** Tells a write that is missing, late or lazy from one that is not read back. */
 export function lostInCrash(run: Run): string | undefined {
   const { handlers, first } = run;
-  const restarts = between(run).filter(({ event }) => event.cause.kind === 'start');
+  const restarts = run.betweenFacts().filter(({ isBoot }) => isBoot);
   const [restart] = restarts;
   if (first === undefined || restart === undefined) return undefined;
   // If the status comes through every restart unchanged, the storage is not at fault.
@@ -83,7 +79,7 @@ export function lostInCrash(run: Run): string | undefined {
   const own = handlers.filter((it) => it.node === node && it.n < restart.n);
   // The write may come before the answer's handler, if the answer is queued or repeated.
   const answer = sentIn(first, 'accepted') ?? sentIn(first, 'promise');
-  const requests = receipts(own, answer?.type === 'accepted' ? 'accept' : 'prepare');
+  const requests = received(own, answer?.type === 'accepted' ? 'accept' : 'prepare');
   const asked = requests.find(({ message }) => message.n === answer?.n) ?? first;
   const writers = own.filter((it) => it.n >= asked.n && it.writes.length > 0);
   const [writer] = writers;
@@ -121,7 +117,7 @@ const storedIn = ({ writes }: Handler): Map<string, string> =>
 export function missingAnswer(run: Run): string | undefined {
   const { handlers, first, wait } = run;
   const node = wait?.nodes.find(isAcceptor);
-  const own = lastBoot(run, node);
+  const own = run.lastBoot(node);
   const asked = first !== undefined && first.node === node ? first : own.findLast(({ message }) => message);
   const message = asked?.message;
   if (asked === undefined || (message?.type !== 'prepare' && message?.type !== 'accept')) return undefined;

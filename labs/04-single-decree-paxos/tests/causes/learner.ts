@@ -1,21 +1,17 @@
 /** Part C: what a failing run shows about learners, and about the proposers that they ask. */
-import { showName } from '#course';
+import { occasionOf, received, sentIn, showName } from '#course';
 import { isLearner, isProposer } from '../protocol.ts';
 import { awaitedProposer } from './progress.ts';
 import {
   duplicateIn,
-  lastBoot,
   lateTimer,
   lengthOf,
   majorityAt,
   majorityIn,
-  occasionOf,
   optionsIn,
   type Run,
-  receipts,
   recipients,
   senders,
-  sentIn,
   shareOf,
   sinceRestart,
   timerBehind,
@@ -28,21 +24,21 @@ export function hastyConclusion(run: Run): string | undefined {
   const value = output?.type === 'learned' ? output.value : sentIn(second, 'learned')?.value;
   if (second === undefined || value === undefined) return undefined;
   const { node } = second;
-  const own = lastBoot(run, node);
-  const told = receipts(own, 'learned').at(-1);
+  const own = run.lastBoot(node);
+  const told = received(own, 'learned').at(-1);
   if (told?.message.value === value) return `${node} has this value from ${told.from}, in #${told.n}.`;
-  const heard = receipts(own, 'accepted').filter(({ message }) => message.value === value);
+  const heard = received(own, 'accepted').filter(({ message }) => message.value === value);
   const last = heard.at(-1);
   if (last === undefined) {
     const none = `${node} has received no \`accepted\` for ${showName(value)}${sinceRestart(own)}.`;
-    const report = receipts(own, 'promise').findLast(({ message }) => message.accepted?.value === value);
+    const report = received(own, 'promise').findLast(({ message }) => message.accepted?.value === value);
     if (report !== undefined)
       return (
         `${none} The promise in #${report.n} reports that value, but a value is chosen only if a majority accepts ` +
         'it with one number.'
       );
-    const given = own.findLast(({ request }) => request?.type === 'propose' && request.value === value);
-    return given === undefined ? none : `${none} It was asked to propose that value in #${given.n}.`;
+    const proposed = own.findLast(({ request }) => request?.type === 'propose' && request.value === value);
+    return proposed === undefined ? none : `${none} It was asked to propose that value in #${proposed.n}.`;
   }
   if (majorityAt(run, heard)) return undefined;
   const same = heard.filter(({ message }) => message.n === last.message.n);
@@ -60,12 +56,12 @@ export function hastyConclusion(run: Run): string | undefined {
 export function ignoredNews(run: Run): string | undefined {
   const { handlers, first, wait } = run;
   const node = wait?.nodes.find(isLearner);
-  const boot = first !== undefined && first.node === node && first.message ? first.boot : lastBoot(run, node)[0]?.boot;
+  const boot = first !== undefined && first.node === node && first.message ? first.boot : run.lastBoot(node)[0]?.boot;
   const own = handlers.filter((it) => it.node === node && it.boot === boot);
   if (own.some(({ outputs }) => outputs.length > 0)) return undefined;
-  const [told] = receipts(own, 'learned');
+  const [told] = received(own, 'learned');
   // A learner may ignore a number once it has heard of a higher one.
-  const current = receipts(own, 'accepted').filter(({ n, message }, _, all) =>
+  const current = received(own, 'accepted').filter(({ n, message }, _, all) =>
     all.every((it) => it.n > n || it.message.n <= message.n),
   );
   const complete = majorityAt(run, current);
@@ -80,8 +76,8 @@ export function ignoredNews(run: Run): string | undefined {
 
 /** A proposer that is asked neither answers nor tries to find out. */
 export function ignoredQuery(run: Run): string | undefined {
-  const own = lastBoot(run, awaitedProposer(run));
-  const queries = receipts(own, 'query').filter(({ n }) => n >= (run.wait?.since ?? 0));
+  const own = run.lastBoot(awaitedProposer(run));
+  const queries = received(own, 'query').filter(({ n }) => n >= (run.wait?.since ?? 0));
   const query = queries.find(({ from }) => run.wait?.nodes.includes(from)) ?? queries[0];
   if (query === undefined || query.before?.phase === 'prepare' || query.before?.phase === 'accept') return undefined;
   if (own.some((it) => it.n >= query.n && it.sends.length > 0)) return undefined;
@@ -92,7 +88,7 @@ export function ignoredQuery(run: Run): string | undefined {
 
 export function tooFewQueries(run: Run): string | undefined {
   const node = run.wait?.nodes.find(isLearner);
-  const own = lastBoot(run, node);
+  const own = run.lastBoot(node);
   const queries = own.filter((it) => sentIn(it, 'query'));
   const last = queries.at(-1);
   if (own.length === 0 || own.some(({ outputs }) => outputs.length > 0)) return undefined;
@@ -123,7 +119,7 @@ export function mistimedQuery(run: Run, most: number): string | undefined {
 /** An agent knows what was chosen, and does not say so. */
 export function keptSecret(run: Run): string | undefined {
   const node = run.wait?.nodes[0];
-  const own = lastBoot(run, node);
+  const own = run.lastBoot(node);
   const learns = own.find(({ outputs }) => outputs.length > 0);
   if (learns !== undefined) {
     const [output] = learns.outputs;
@@ -133,9 +129,9 @@ export function keptSecret(run: Run): string | undefined {
     const whom = told.length === 0 ? 'no other learner' : `only ${told.join(', ')}`;
     return `${node} learns the value ${occasionOf(learns)}, and tells ${whom} in that handler.`;
   }
-  const knows = majorityAt(run, receipts(own, 'accepted'));
+  const knows = majorityAt(run, received(own, 'accepted'));
   if (node === undefined || !isProposer(node) || knows === undefined) return undefined;
-  const query = receipts(own, 'query').findLast(
+  const query = received(own, 'query').findLast(
     ({ n, from }) => !own.some((it) => it.n >= n && recipients([it], 'learned').includes(from)),
   );
   if (query === undefined) return undefined;

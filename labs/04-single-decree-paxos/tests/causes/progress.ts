@@ -1,31 +1,27 @@
 /** Parts B and D: what a failing run shows about proposers that get nowhere, or are slow. */
-import type { NodeId } from '#course';
+import { type NodeId, occasionOf, received, sentIn } from '#course';
 import { isProposer } from '../protocol.ts';
 import {
   type Handler,
-  lastBoot,
   lateTimer,
   lengthOf,
   majorityAt,
-  occasionOf,
   optionsIn,
   type Run,
-  receipts,
   recipients,
-  sentIn,
   shareOf,
   sinceRestart,
   timerBehind,
 } from './run.ts';
 
 const isTask = ({ request, message }: Handler): boolean => request?.type === 'propose' || message?.type === 'query';
-const isStep = (handler: Handler): boolean => Boolean(sentIn(handler, 'prepare') ?? sentIn(handler, 'accept'));
+const asksAcceptors = (handler: Handler): boolean => Boolean(sentIn(handler, 'prepare') ?? sentIn(handler, 'accept'));
 
-/** The proposer that the run waits for, or else the last one that is up and was given something to do. */
+/** The proposer that the run waits for, or else the last one that is up and got something to do. */
 export function awaitedProposer(run: Run): NodeId | undefined {
   const { handlers, nodes, wait } = run;
   if (wait === undefined) return undefined;
-  const up = nodes.flatMap(({ node, isUp }) => (isUp && isProposer(node) ? lastBoot(run, node) : []));
+  const up = nodes.flatMap(({ node, isUp }) => (isUp && isProposer(node) ? run.lastBoot(node) : []));
   const busy = new Set(up.filter(isTask));
   const last = handlers.findLast((it) => busy.has(it) && it.request) ?? handlers.findLast((it) => busy.has(it));
   return wait.nodes.find(isProposer) ?? last?.node;
@@ -40,12 +36,12 @@ const numberOf = (handler: Handler | undefined): number | undefined => sentIn(ha
 /** Examines the proposer's last attempt that had its full time. */
 export function stuckProposer(run: Run): string | undefined {
   const node = awaitedProposer(run);
-  const own = lastBoot(run, node);
+  const own = run.lastBoot(node);
   const starts = startsIn(own);
   const task = own.find(isTask);
-  const isDone = own.some((it) => sentIn(it, 'learned')) || majorityAt(run, receipts(own, 'accepted'));
+  const isDone = own.some((it) => sentIn(it, 'learned')) || majorityAt(run, received(own, 'accepted'));
   if (task === undefined || isDone) return undefined;
-  const last = own.findLast(isStep);
+  const last = own.findLast(asksAcceptors);
   if (last === undefined)
     return `${node} has sent no prepare${sinceRestart(own)}. It should start an attempt ${occasionOf(task)}.`;
   const hasStopped = !run.wait?.timers.some((it) => it.node === node);
@@ -59,7 +55,7 @@ export function stuckProposer(run: Run): string | undefined {
 
 /** The answers of this type for the number with which these handlers begin. */
 const answersIn = <T extends 'promise' | 'refused'>(attempt: readonly Handler[], type: T) =>
-  receipts(attempt, type).filter(
+  received(attempt, type).filter(
     (it: Handler) => it.message && 'n' in it.message && it.message.n === numberOf(attempt[0]),
   );
 
@@ -67,8 +63,8 @@ function unusedMajority(run: Run, attempt: readonly Handler[], own: readonly Han
   const promises = answersIn(attempt, 'promise');
   const complete = majorityAt(run, promises);
   if (complete === undefined) return undefined;
-  const given = own.find(({ request }) => request?.type === 'propose');
-  const source = given ?? promises.find(({ message }) => message.accepted !== null);
+  const proposed = own.find(({ request }) => request?.type === 'propose');
+  const source = proposed ?? promises.find(({ message }) => message.accepted !== null);
   if (source === undefined || source.n > (attempt.at(-1)?.n ?? 0)) return undefined;
   const { node, message } = complete;
   const hasNoticed = attempt.some(({ n, after }) => n >= complete.n && after?.phase === 'ready');
@@ -112,10 +108,12 @@ function failedPhase1(run: Run, attempt: readonly Handler[], next: Handler | und
 export function lateAttempt(run: Run, limit: number): string | undefined {
   const { first } = run;
   const node = awaitedProposer(run);
-  const own = lastBoot(run, node);
-  const last = own.findLast((it) => isStep(it) || (it.message?.type === 'refused' && it.message.n === it.before?.n));
+  const own = run.lastBoot(node);
+  const last = own.findLast(
+    (it) => asksAcceptors(it) || (it.message?.type === 'refused' && it.message.n === it.before?.n),
+  );
   const since = first !== undefined && first.node === node ? first : last;
-  if (since === undefined || !own.some(isStep)) return undefined;
+  if (since === undefined || !own.some(asksAcceptors)) return undefined;
   return lateTimer(run, since, limit);
 }
 
@@ -123,8 +121,8 @@ export function lateAttempt(run: Run, limit: number): string | undefined {
 const RECENT = 12;
 
 export function endlessDuel(run: Run): string | undefined {
-  const boots = optionsIn(run).proposers.map((node) => lastBoot(run, node));
-  if (boots.some((own) => majorityAt(run, receipts(own, 'accepted')))) return undefined;
+  const boots = optionsIn(run).proposers.map((node) => run.lastBoot(node));
+  if (boots.some((own) => majorityAt(run, received(own, 'accepted')))) return undefined;
   const starts = boots.flatMap((own) => startsIn(own).slice(1));
   const recent = starts.sort((a, b) => a.n - b.n).slice(-RECENT);
   const contenders = new Set(recent.map(({ node }) => node));
@@ -138,7 +136,7 @@ export function endlessDuel(run: Run): string | undefined {
   }
   const timers = recent.flatMap((it) => timerBehind(run, it) ?? []);
   // A proposer that counts ticks waits for longer than its timer runs.
-  if (timers.some(({ setIn }) => setIn.timer !== undefined && !isStep(setIn))) return undefined;
+  if (timers.some(({ setIn }) => setIn.timer !== undefined && !asksAcceptors(setIn))) return undefined;
   const { ms, setIn } = timers.reduce((a, b) => (b.ms >= a.ms ? b : a));
   const lengths = [...new Set(timers.map((it) => lengthOf(run, it.ms)))];
   const share = timers.length === RECENT ? 'Each' : timers.length;
@@ -154,19 +152,20 @@ export function endlessDuel(run: Run): string | undefined {
 
 /** Why a proposer that was told to lead could not send its accepts when the value arrived. */
 export function notReady(run: Run): string | undefined {
-  const own = lastBoot(run, awaitedProposer(run));
-  const given = own.find(({ request }) => request?.type === 'propose');
-  if (given === undefined) return undefined;
-  const { node } = given;
-  const earlier = own.filter(({ n }) => n < given.n);
+  const own = run.lastBoot(awaitedProposer(run));
+  const proposed = own.find(({ request }) => request?.type === 'propose');
+  if (proposed === undefined) return undefined;
+  const { node } = proposed;
+  const earlier = own.filter(({ n }) => n < proposed.n);
   const start = startsIn(earlier).at(-1);
-  if (start === undefined) return `${node} sends no prepare between the \`lead\` request and the value in #${given.n}.`;
+  if (start === undefined)
+    return `${node} sends no prepare between the \`lead\` request and the value in #${proposed.n}.`;
   const attempt = earlier.filter(({ n }) => n >= start.n);
   const complete = majorityAt(run, answersIn(attempt, 'promise'));
-  if (complete !== undefined && sentIn(given, 'prepare'))
+  if (complete !== undefined && sentIn(proposed, 'prepare'))
     return (
       `${node} has a majority of promises in #${complete.n}, ` +
-      `but starts phase 1 again when the value arrives in #${given.n}.`
+      `but starts phase 1 again when the value arrives in #${proposed.n}.`
     );
   const asked = recipients([start], 'prepare');
   if (asked.length < optionsIn(run).acceptors.length)
@@ -177,6 +176,6 @@ export function notReady(run: Run): string | undefined {
   if (complete === undefined || own.some((it) => sentIn(it, 'accept'))) return undefined;
   return (
     `${node} has a majority of promises in #${complete.n}, ` +
-    `but sends no accept when the value arrives in #${given.n}.`
+    `but sends no accept when the value arrives in #${proposed.n}.`
   );
 }

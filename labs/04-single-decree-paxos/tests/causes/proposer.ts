@@ -1,20 +1,8 @@
 /** Parts B and D: what a failing run shows about a proposal that should not have been sent. */
-import { showName } from '#course';
+import { occasionOf, received, sentIn, showName } from '#course';
+import type { Proposal } from '../../messages.ts';
 import { acceptedIn, isProposer, show } from '../protocol.ts';
-import {
-  duplicateIn,
-  lastBoot,
-  type Message,
-  majorityIn,
-  occasionOf,
-  type Run,
-  receipts,
-  senders,
-  sentIn,
-  shareOf,
-  sinceRestart,
-  timerBehind,
-} from './run.ts';
+import { duplicateIn, type Message, majorityIn, type Run, senders, shareOf, sinceRestart, timerBehind } from './run.ts';
 
 export function reusedNumber({ handlers, first, second }: Run): string | undefined {
   const n = sentIn(first, 'accept')?.n;
@@ -44,15 +32,14 @@ export function reusedNumber({ handlers, first, second }: Run): string | undefin
 }
 
 /** What a proposer may have counted, if it proposes with too few promises. */
-export function tooFewPromises(run: Run): string | undefined {
-  const { second, because } = run;
-  const n = sentIn(second, 'accept')?.n;
-  if (second === undefined || n === undefined || !because.includes('and a majority is')) return undefined;
+export function tooFewPromises(run: Run, { proposal: { n } }: { proposal: Proposal }): string | undefined {
+  const { second } = run;
+  if (second === undefined) return undefined;
   const { node, message } = second;
-  const own = lastBoot(run, node);
+  const own = run.lastBoot(node);
   if (message?.type === 'refused')
     return `${node} sends its accepts ${occasionOf(second)}. A refusal is not a promise.`;
-  const all = receipts(own, 'promise');
+  const all = received(own, 'promise');
   const valid = all.filter((it) => it.message.n === n);
   const duplicate = valid.length >= majorityIn(run) ? duplicateIn(valid) : undefined;
   if (duplicate !== undefined) return duplicate;
@@ -73,23 +60,23 @@ export function tooFewPromises(run: Run): string | undefined {
 /** Where a proposer's value came from, if not from the highest-numbered report. */
 export function wrongReport(run: Run): string | undefined {
   const { second } = run;
-  const sent = sentIn(second, 'accept');
-  if (second === undefined || sent === undefined) return undefined;
-  const own = lastBoot(run, second.node);
-  const reports = receipts(own, 'promise').flatMap(({ n, message }) =>
-    message.n === sent.n && message.accepted !== null ? { event: n, proposal: message.accepted } : [],
+  const accept = sentIn(second, 'accept');
+  if (second === undefined || accept === undefined) return undefined;
+  const own = run.lastBoot(second.node);
+  const reports = received(own, 'promise').flatMap(({ n, message }) =>
+    message.n === accept.n && message.accepted !== null ? { event: n, proposal: message.accepted } : [],
   );
   const [highest] = reports.toSorted((a, b) => b.proposal.n - a.proposal.n);
-  if (highest === undefined || highest.proposal.value === sent.value) return undefined;
+  if (highest === undefined || highest.proposal.value === accept.value) return undefined;
   const start =
-    `The highest-numbered report that ${second.node} receives for ${sent.n} is ${show(highest.proposal)}, in ` +
+    `The highest-numbered report that ${second.node} receives for ${accept.n} is ${show(highest.proposal)}, in ` +
     `#${highest.event}. It uses`;
-  const used = reports.find(({ proposal }) => proposal.value === sent.value);
-  const given = own.find(({ request }) => request?.type === 'propose' && request.value === sent.value);
+  const used = reports.find(({ proposal }) => proposal.value === accept.value);
+  const source = own.find(({ request }) => request?.type === 'propose' && request.value === accept.value);
   if (used === undefined)
-    return given && `${start} its own value from #${given.n} instead, which it may do only if nothing is reported.`;
+    return source && `${start} its own value from #${source.n} instead, which it may do only if nothing is reported.`;
   const report = `the value of the ${used.event < highest.event ? 'earlier' : 'later'} report in #${used.event}`;
-  const also = given === undefined ? '' : `, which is also its own value from #${given.n}`;
+  const also = source === undefined ? '' : `, which is also its own value from #${source.n}`;
   return `${start} ${report} instead${also}. Check how it picks the report with the highest number.`;
 }
 
@@ -100,7 +87,7 @@ export function unheardPromises(run: Run): string | undefined {
   if (second === undefined || n === undefined) return undefined;
   const { node } = second;
   const earlier = handlers.filter((it) => it.n <= second.n);
-  const heard = senders(receipts(earlier, 'promise').filter((it) => it.node === node && it.message.n === n));
+  const heard = senders(received(earlier, 'promise').filter((it) => it.node === node && it.message.n === n));
   const promisers = earlier.filter(({ sends }) =>
     sends.some(({ to, message }) => to === node && message.type === 'promise' && message.n === n),
   );
@@ -117,19 +104,19 @@ export function inventedValue(run: Run): string | undefined {
   const { second } = run;
   if (second === undefined) return undefined;
   const { node } = second;
-  const own = lastBoot(run, node);
-  const given = own.findLast(
+  const own = run.lastBoot(node);
+  const source = own.findLast(
     ({ request, message }) => request?.type === 'propose' || (message?.type === 'promise' && message.accepted !== null),
   );
-  if (given !== undefined)
-    return `${node} last gets a value to propose in #${given.n}. Check that values are kept and sent on unchanged.`;
+  if (source !== undefined)
+    return `${node} last gets a value to propose in #${source.n}. Check that values are kept and sent on unchanged.`;
   return (
     `${node} has received no \`propose\` request and no reported proposal${sinceRestart(own)}. Without a value, it ` +
     'must wait and send no accept.'
   );
 }
 
-/** Follows the proof (§2.2) to the step that fails, at the first proposal that departs from the chosen value. */
+/** Follows the proof (§2.2) to the point where it fails, at the first proposal that departs from the chosen value. */
 export function secondChoice(run: Run): string | undefined {
   const { handlers, first, second } = run;
   const both = [first, second].flatMap((it) => sentIn(it, 'accepted') ?? sentIn(it, 'promise')?.accepted ?? []);
@@ -137,23 +124,23 @@ export function secondChoice(run: Run): string | undefined {
   if (chosen === undefined) return undefined;
   const [departure] = handlers
     .flatMap((handler) => {
-      const sent = sentIn(handler, 'accept');
-      return sent !== undefined && sent.n >= chosen.n && sent.value !== chosen.value ? { handler, sent } : [];
+      const accept = sentIn(handler, 'accept');
+      return accept !== undefined && accept.n >= chosen.n && accept.value !== chosen.value ? { handler, accept } : [];
     })
-    .sort((a, b) => a.sent.n - b.sent.n);
+    .sort((a, b) => a.accept.n - b.accept.n);
   if (departure === undefined) return undefined;
-  const { handler, sent } = departure;
+  const { handler, accept } = departure;
   const { node } = handler;
-  const proposes = `In #${handler.n}, ${node} sends ${show(sent)}`;
-  if (sent.n === chosen.n) return `${proposes}, although that number is also used for ${showName(chosen.value)}.`;
+  const proposes = `In #${handler.n}, ${node} sends ${show(accept)}`;
+  if (accept.n === chosen.n) return `${proposes}, although that number is also used for ${showName(chosen.value)}.`;
   const earlier = handlers.filter((it) => it.node === node && it.n <= handler.n);
-  const promises = receipts(earlier, 'promise').filter(({ message }) => message.n === sent.n);
+  const promises = received(earlier, 'promise').filter(({ message }) => message.n === accept.n);
   const reportsChoice = ({ accepted }: Message<'promise'>) => (accepted?.n ?? 0) >= chosen.n;
   for (const { from, message } of promises) {
     if (reportsChoice(message)) continue;
-    const own = handlers.filter((it) => it.node === from);
+    const own = run.handlersOf(from);
     const promised = own.find(({ sends }) =>
-      sends.some(({ message: it }) => it.type === 'promise' && it.n === sent.n && !reportsChoice(it)),
+      sends.some(({ message: it }) => it.type === 'promise' && it.n === accept.n && !reportsChoice(it)),
     );
     const accepted = own.find(({ sends }) => sends.some((it) => acceptedIn(it.message)?.n === chosen.n));
     if (promised === undefined || accepted === undefined) continue;
@@ -161,15 +148,15 @@ export function secondChoice(run: Run): string | undefined {
     const remembers =
       accepted.n < promised.n
         ? (promised.before?.accepted?.n ?? 0) >= chosen.n
-        : (accepted.before?.promised ?? 0) >= sent.n;
+        : (accepted.before?.promised ?? 0) >= accept.n;
     const then = promised.boot === accepted.boot || remembers ? 'then' : 'after a restart';
     return accepted.n < promised.n
       ? `${from} accepted ${show(chosen)} in #${accepted.n}, and ${then} did not report it in #${promised.n}.`
-      : `${from} promised ${sent.n} in #${promised.n}, and ${then} accepted ${show(chosen)} in #${accepted.n}.`;
+      : `${from} promised ${accept.n} in #${promised.n}, and ${then} accepted ${show(chosen)} in #${accepted.n}.`;
   }
   if (!isProposer(node)) return undefined;
   if (senders(promises).length < majorityIn(run)) return `${proposes}, with promises from ${shareOf(run, promises)}.`;
-  const report = promises.find(({ message }) => reportsChoice(message) && message.accepted?.value !== sent.value);
+  const report = promises.find(({ message }) => reportsChoice(message) && message.accepted?.value !== accept.value);
   return report && `${proposes}, although the promise in #${report.n} reports ${show(report.message.accepted)}.`;
 }
 

@@ -1,5 +1,5 @@
 /** What the likely causes of this lab ask of a failing run. A handler's `n` is the number of its event. */
-import { type FailingRun, type LikelyCause, type NodeId, type RanHandler, typed } from '#course';
+import { type FailingRun, type NodeId, occasionOf, type RanHandler, type Receipt, sent } from '#course';
 import type { AcceptorStatus, PaxosMessage, PaxosOptions, ProposerStatus } from '../../messages.ts';
 import type { PaxosTypes } from '../protocol.ts';
 
@@ -11,22 +11,12 @@ export type Handler = RanHandler<Types>;
 
 type Type = PaxosMessage['type'];
 export type Message<T extends Type> = Extract<PaxosMessage, { type: T }>;
-type Receipt<T extends Type> = Handler & { readonly from: NodeId; readonly message: Message<T> };
-
-/** The first of these functions that finds something supplies the cause. */
-export const findings = (...texts: readonly ((run: Run) => string | undefined)[]): LikelyCause[] =>
-  texts.map((text) => typed<Types>().cause({ text }));
+type Answer = Receipt<Types, Message<'promise' | 'accepted'>>;
 
 /** All agents have the same options. */
 export const optionsIn = ({ nodes }: Run) => nodes[0]?.options as PaxosOptions;
 
 export const majorityIn = (run: Run): number => Math.floor(optionsIn(run).acceptors.length / 2) + 1;
-
-/** The handlers of an agent since it last booted. */
-export function lastBoot({ handlers }: Run, node: NodeId | undefined): Handler[] {
-  const own = handlers.filter((it) => it.node === node);
-  return own.filter(({ boot }) => boot === own.at(-1)?.boot);
-}
 
 /** Qualifies a statement about the handlers of one boot. It is empty for the first boot. */
 export const sinceRestart = ([start]: readonly Handler[]): string =>
@@ -36,29 +26,23 @@ export const sinceRestart = ([start]: readonly Handler[]): string =>
 export const shareOf = (run: Run, answers: readonly Handler[]): string =>
   `${senders(answers).length} of ${optionsIn(run).acceptors.length} acceptors`;
 
-export const sentIn = <T extends Type>(handler: Handler | undefined, type: T): Message<T> | undefined =>
-  handler?.sends.map(({ message }) => message).find((it): it is Message<T> => it.type === type);
-
 export const recipients = (handlers: readonly Handler[], type: Type): NodeId[] => [
-  ...new Set(handlers.flatMap(({ sends }) => sends.flatMap(({ to, message }) => (message.type === type ? to : [])))),
+  ...new Set(sent(handlers, type).map(({ to }) => to)),
 ];
-
-export const receipts = <T extends Type>(handlers: readonly Handler[], type: T): Receipt<T>[] =>
-  handlers.filter((it): it is Receipt<T> => it.message?.type === type);
 
 export const senders = (handlers: readonly Handler[]): NodeId[] => [
   ...new Set(handlers.flatMap(({ from }) => from ?? [])),
 ];
 
 /** The first of these answers with which a majority has sent the same number. */
-export const majorityAt = <R extends Receipt<'promise' | 'accepted'>>(run: Run, answers: readonly R[]): R | undefined =>
+export const majorityAt = <R extends Answer>(run: Run, answers: readonly R[]): R | undefined =>
   answers.find(
     ({ n, message }) =>
       senders(answers.filter((it) => it.n <= n && it.message.n === message.n)).length >= majorityIn(run),
   );
 
 /** Describes a second answer from one acceptor, if there is one. All `answers` are for the same number. */
-export function duplicateIn(answers: readonly Receipt<'promise' | 'accepted'>[]): string | undefined {
+export function duplicateIn(answers: readonly Answer[]): string | undefined {
   for (const { n, node, from, message } of answers) {
     const first = answers.find((it) => it.from === from && it.n < n);
     if (first === undefined) continue;
@@ -68,13 +52,6 @@ export function duplicateIn(answers: readonly Receipt<'promise' | 'accepted'>[])
     );
   }
   return undefined;
-}
-
-/** "in #7, when its timer fires" */
-export function occasionOf({ n, from, message, request, timer }: Handler): string {
-  if (message !== undefined) return `in #${n}, when \`${message.type}\` arrives from ${from}`;
-  if (request !== undefined) return `in #${n}, on a \`${request.type}\` request`;
-  return `in #${n}, when ${timer === undefined ? 'it starts' : 'its timer fires'}`;
 }
 
 interface Timer {
@@ -105,10 +82,8 @@ function timersAfter(handlers: readonly Handler[]): Map<string, Timer> {
 }
 
 /** The timer whose firing ran this handler, if one did. */
-export function timerBehind({ handlers }: Run, { node, n, timer }: Handler): Timer | undefined {
-  return timer === undefined
-    ? undefined
-    : timersAfter(handlers.filter((it) => it.node === node && it.n < n)).get(timer);
+export function timerBehind(run: Run, { node, n, timer }: Handler): Timer | undefined {
+  return timer === undefined ? undefined : timersAfter(run.handlersOf(node).filter((it) => it.n < n)).get(timer);
 }
 
 /** "1.828 ms (0.09 Δ)". An upper bound needs `Math.ceil`, or it may be false. */

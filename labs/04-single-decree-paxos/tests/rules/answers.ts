@@ -1,9 +1,19 @@
 /** Part A: which messages an acceptor must answer, how soon, and to whom. */
 
-import { type Facts, type NodeId, Overdue, type Ref, type Rule, typed, Violation } from '#course';
-import type { PaxosMessage } from '../../messages.ts';
+import {
+  causeOf,
+  type Facts,
+  type Fold,
+  type NodeId,
+  Overdue,
+  type Ref,
+  type Rule,
+  typed,
+  Violation,
+  violationKind,
+} from '#course';
+import type { AcceptorStatus, PaxosMessage, Proposal } from '../../messages.ts';
 import { missingAnswer } from '../causes/acceptor.ts';
-import { findings } from '../causes/run.ts';
 import {
   deltaOf,
   inDeltas,
@@ -23,7 +33,8 @@ const { property } = typed<PaxosTypes>();
  */
 type Reason = 'needed' | 'repeated' | 'unprepared';
 
-interface Duty {
+/** An answer that is due. */
+interface Debt {
   /** µs. */
   readonly until: number;
   readonly ref: Ref;
@@ -41,7 +52,7 @@ interface Desk {
   accept: { readonly n: number; readonly isCutOff: boolean };
   /** The highest number that it has promised. */
   promised: number;
-  duties: Duty[];
+  debts: Debt[];
 }
 
 interface Answers {
@@ -54,7 +65,7 @@ interface Answers {
   answered: boolean;
 }
 
-function reasonFor({ highest, accept, promised }: Desk, { type, n }: Duty['asked']): Reason | undefined {
+function reasonFor({ highest, accept, promised }: Desk, { type, n }: Debt['asked']): Reason | undefined {
   if (type === 'prepare') return n > highest ? 'needed' : undefined;
   if (n < highest || (n === accept.n && !accept.isCutOff)) return undefined;
   if (n !== promised) return 'unprepared';
@@ -67,10 +78,10 @@ function asked(state: Answers, desk: Desk, fact: Facts<PaxosTypes>['deliver'], r
   const { type, n } = message;
   const reason = reasonFor(desk, message);
   // An acceptor that handles messages in batches need only answer the highest number.
-  if (n > desk.highest) desk.duties = [];
+  if (n > desk.highest) desk.debts = [];
   if (reason !== undefined && reasons.includes(reason)) {
     const waiting = type === 'prepare' ? [from] : [...state.audience, from];
-    desk.duties.push({ until: at + state.patience, ref, asked: message, waiting });
+    desk.debts.push({ until: at + state.patience, ref, asked: message, waiting });
   }
   if (reason !== undefined && type === 'accept') desk.accept = { n, isCutOff: false };
   desk.heard[n] = true;
@@ -78,59 +89,75 @@ function asked(state: Answers, desk: Desk, fact: Facts<PaxosTypes>['deliver'], r
   return state;
 }
 
-const answers = (message: PaxosMessage, { asked }: Duty): boolean =>
+const answers = (message: PaxosMessage, { asked }: Debt): boolean =>
   asked.type === 'prepare'
     ? message.type === 'promise' && message.n === asked.n
     : message.type === 'accepted' && message.n === asked.n && message.value === asked.value;
 
 function answered(state: Answers, desk: Desk, { to, message }: Facts<PaxosTypes>['send']): Answers {
-  for (const duty of desk.duties) if (answers(message, duty)) duty.waiting = duty.waiting.filter((it) => it !== to);
-  desk.duties = desk.duties.filter(({ waiting }) => waiting.length > 0);
+  for (const debt of desk.debts) if (answers(message, debt)) debt.waiting = debt.waiting.filter((it) => it !== to);
+  desk.debts = desk.debts.filter(({ waiting }) => waiting.length > 0);
   state.answered = true;
   if (message.type === 'promise') desk.promised = Math.max(desk.promised, message.n);
   return state;
 }
 
+export const hidesPromise = violationKind(
+  ({ node, promised, status }: { node: NodeId; promised: number; status: AcceptorStatus }) =>
+    `${node} promised ${promised}. Its status says that it has promised ${status.promised || 'nothing'}.`,
+);
+export const hidesAcceptance = violationKind(
+  ({ node, accepted, status }: { node: NodeId; accepted: Proposal; status: AcceptorStatus }) =>
+    `${node} accepted ${show(accepted)}. Its status says that it has accepted ${show(status.accepted)}.`,
+);
+export const refusesFalsely = violationKind(
+  ({ node, refusal, promised }: { node: NodeId; refusal: { n: number; promised: number }; promised: number }) =>
+    `${node} refuses ${refusal.n} because it has promised ${refusal.promised}, but it has actually promised ` +
+    `${promised || 'nothing'}.`,
+);
+export const tellsOtherLearner = violationKind(
+  ({ node, to }: { node: NodeId; to: NodeId }) =>
+    `${node} tells ${to} what it accepts, but there is a distinguished learner.`,
+);
+export const bypassesDistinguished = violationKind(
+  ({ node, to, proposal, distinguished }: { node: NodeId; to: NodeId; proposal: Proposal; distinguished: NodeId }) =>
+    `${node} told ${to} that it accepted ${show(proposal)}, but that is the job of the distinguished learner, ` +
+    `${distinguished}.`,
+);
+
 /** Checks whom an `accepted` goes to, and that a refusal is truthful. */
 function improper({ audience }: Answers, desk: Desk, fact: Facts<PaxosTypes>['send']): Violation | undefined {
   const { node, to, ref, message } = fact;
   if (message.type === 'accepted' && isLearner(to) && !audience.includes(to))
-    return new Violation(
-      { facts: [ref] },
-      `${node} tells ${to} what it accepts, but there is a distinguished learner.`,
-    );
+    return new Violation({ facts: [ref] }, tellsOtherLearner({ node, to }));
   if (message.type !== 'refused') return undefined;
-  const { n, promised } = message;
+  const { promised } = message;
   if (promised >= desk.promised && desk.heard[promised]) return undefined;
-  const because =
-    `${node} refuses ${n} because it has promised ${promised}, but it has actually promised ` +
-    `${desk.promised || 'nothing'}.`;
-  return new Violation({ facts: [ref] }, because);
+  const oneOf = Object.keys(desk.heard)
+    .map(Number)
+    .filter((n) => n >= desk.promised);
+  return new Violation(
+    { facts: [ref], subject: { kind: 'send', path: ['promised'], expected: { oneOf } } },
+    refusesFalsely({ node, refusal: message, promised: desk.promised }),
+  );
 }
 
-/** An acceptor must answer for these reasons within `delays` Δ. `check` judges each message that it sends. */
-const answering = (about: Rule, reasons: readonly Reason[], delays: number, check?: typeof improper) => {
-  const overdue = (
-    { patience }: Answers,
-    node: NodeId,
-    { duties: [duty] }: Desk,
-    at: number,
-  ): Violation | undefined => {
-    if (duty === undefined || duty.until >= at) return undefined;
-    const { asked, waiting, ref } = duty;
+/** The fold in which an acceptor must answer for these reasons within `delays` Δ. `check` judges what it sends. */
+function answering(reasons: readonly Reason[], delays: number, check?: typeof improper) {
+  const overdue = ({ patience }: Answers, node: NodeId, { debts: [debt] }: Desk, at: number): Violation | undefined => {
+    if (debt === undefined || debt.until >= at) return undefined;
+    const { asked, waiting, ref } = debt;
     const [what, answer] =
       asked.type === 'prepare' ? [`promise ${asked.n}`, 'its promise'] : [`accept ${show(asked)}`, '`accepted`'];
     const because =
       `${node} was asked to ${what}, and had seen no higher number. ` +
       `Within ${inDeltas(delays, patience / delays / 1000)} it did not send ${answer} to ${waiting.join(', ')}.`;
-    return new Overdue({ nodes: [node], must: `send ${answer}`, since: ref }, because);
+    const pattern = { ...asked, type: asked.type === 'prepare' ? 'promise' : 'accepted' };
+    const absent = { kind: 'send', pattern, to: waiting } as const;
+    return new Overdue({ nodes: [node], must: `send ${answer}`, absent, since: ref }, because);
   };
-  const nothing = (): Desk => ({ heard: {}, highest: 0, accept: { n: 0, isCutOff: false }, promised: 0, duties: [] });
-  return property<Answers>({
-    ...about,
-    kind: 'always',
-    goal: 'an acceptor answers',
-    exercised: ({ answered }) => answered,
+  const nothing = (): Desk => ({ heard: {}, highest: 0, accept: { n: 0, isCutOff: false }, promised: 0, debts: [] });
+  const fold: Fold<Answers, PaxosTypes> = {
     initial: (context) => {
       const { learners, distinguishedLearner } = optionsOf(context);
       return {
@@ -157,33 +184,36 @@ const answering = (about: Rule, reasons: readonly Reason[], delays: number, chec
         const desk = state.of[node];
         if (desk === undefined) return state;
         const late = overdue(state, node, desk, at);
-        if (desk.duties.some(({ asked }) => asked.type === 'accept')) desk.accept = { ...desk.accept, isCutOff: true };
-        desk.duties = [];
+        if (desk.debts.some(({ asked }) => asked.type === 'accept')) desk.accept = { ...desk.accept, isCutOff: true };
+        desk.debts = [];
         return late ?? state;
       },
     },
-    atEnd: (state) =>
+  };
+  return {
+    ...fold,
+    kind: 'always',
+    goal: 'an acceptor answers',
+    exercised: ({ answered }: Answers) => answered,
+    atEnd: (state: Answers) =>
       Object.entries(state.of)
         .map(([node, desk]) => overdue(state, node, desk, state.end))
         .find((found) => found !== undefined),
-  });
-};
+  } as const;
+}
 
 /** Used in storms. Scenarios check the same rule with their own messages. */
-export const acceptorAnswers = answering(
-  {
-    id: 'acceptor-answers',
-    class: 'liveness',
-    rule:
-      'An acceptor promises any number greater than all those that it has seen. It accepts the proposal with that ' +
-      'number unless it has seen a greater one since, and notifies the learners and the proposer.',
-    source: 'Lamport 2001, §2.2, phases 1(b) and 2(b); §2.3',
-    cause: findings(missingAnswer),
-    lecture: 'acceptors',
-  },
-  ['needed'],
-  REACTION_MAX,
-);
+export const acceptorAnswers = property<Answers>({
+  id: 'acceptor-answers',
+  class: 'liveness',
+  rule:
+    'An acceptor promises any number greater than all those that it has seen. It accepts the proposal with that ' +
+    'number unless it has seen a greater one since, and notifies the learners and the proposer.',
+  source: 'Lamport 2001, §2.2, phases 1(b) and 2(b); §2.3',
+  cause: [missingAnswer],
+  lecture: 'acceptors',
+  ...answering(['needed'], REACTION_MAX),
+});
 
 /** `acceptorStatus` checks the status, and `answersProperly` the rest. */
 export const acceptorConventions: Rule = {
@@ -194,31 +224,34 @@ export const acceptorConventions: Rule = {
     'its status show what it has promised and accepted. If there is a distinguished learner, it notifies no other.',
   source: 'handout, part A',
   cause: [
-    {
-      saying: ['distinguished learner'],
-      text: 'If `this.options.distinguishedLearner` is set, it replaces the list of learners.',
-    },
-    {
-      saying: ['has actually promised'],
-      text: 'In a refusal, `n` must be the refused number, and `promised` the highest one that you have promised.',
-    },
-    { saying: ['Its status says'], text: 'The status must show the same state that the answers are made from.' },
-    ...findings(missingAnswer),
+    causeOf(
+      [tellsOtherLearner, bypassesDistinguished],
+      'If `this.options.distinguishedLearner` is set, it replaces the list of learners.',
+    ),
+    causeOf(
+      refusesFalsely,
+      'In a refusal, `n` must be the refused number, and `promised` the highest one that you have promised.',
+    ),
+    causeOf<object>(
+      [hidesPromise, hidesAcceptance],
+      'The status must show the same state that the answers are made from.',
+    ),
+    missingAnswer,
   ],
   lecture: 'acceptors',
 };
 
-export const answersProperly = answering(acceptorConventions, ['needed', 'repeated'], 1, improper);
+export const answersProperly = property<Answers>({
+  ...acceptorConventions,
+  ...answering(['needed', 'repeated'], 1, improper),
+});
 
-export const acceptsUnprepared = answering(
-  {
-    id: 'accepts-unprepared',
-    class: 'cost',
-    rule: 'An acceptor also accepts a proposal whose number is greater than the one that it has promised.',
-    source: 'Lamport 2001, §2.2, phase 2(b)',
-    cause: findings(missingAnswer),
-    lecture: 'acceptors',
-  },
-  ['unprepared'],
-  REACTION_MAX,
-);
+export const acceptsUnprepared = property<Answers>({
+  id: 'accepts-unprepared',
+  class: 'cost',
+  rule: 'An acceptor also accepts a proposal whose number is greater than the one that it has promised.',
+  source: 'Lamport 2001, §2.2, phase 2(b)',
+  cause: [missingAnswer],
+  lecture: 'acceptors',
+  ...answering(['unprepared'], REACTION_MAX),
+});

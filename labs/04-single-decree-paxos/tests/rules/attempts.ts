@@ -3,8 +3,19 @@
 import { entry, type NodeId, Overdue, type Ref, typed, type Violation } from '#course';
 import type { PaxosOptions } from '../../messages.ts';
 import { lateAttempt, stuckProposer } from '../causes/progress.ts';
-import { findings, optionsIn } from '../causes/run.ts';
-import { acceptedIn, deltaOf, halfOf, inDeltas, isProposer, optionsOf, type PaxosTypes, valueIn } from '../protocol.ts';
+import { optionsIn, type Run } from '../causes/run.ts';
+import {
+  acceptedIn,
+  anAttempt,
+  deltaOf,
+  halfOf,
+  inDeltas,
+  isAcceptor,
+  isProposer,
+  optionsOf,
+  type PaxosTypes,
+  valueIn,
+} from '../protocol.ts';
 
 const { property } = typed<PaxosTypes>();
 
@@ -31,6 +42,7 @@ interface Attempts {
 
 interface Patience {
   readonly of: { [proposer: NodeId]: Attempts };
+  readonly acceptors: readonly NodeId[];
   readonly half: number;
   /** In Δ. */
   readonly silence: number;
@@ -42,14 +54,17 @@ interface Patience {
 
 const moment = ({ at, ref }: { readonly at: number; readonly ref: Ref }) => ({ at, ref });
 
-function silent({ of, delta, silence }: Patience, at: number): Violation | undefined {
+function silent({ of, acceptors, delta, silence }: Patience, at: number): Violation | undefined {
   for (const node in of) {
     const { wants, isAsked, done, n, since } = of[node] as Attempts; // a key of the record
     if (!(wants || isAsked) || done || at <= since.at + silence * delta + 1000) continue;
     const task = wants ? 'a value to propose' : 'a learner to answer';
     const tried = n === 0 ? 'It has made no attempt' : `Its attempt with number ${n} has failed`;
     const because = `${node} has ${task}. ${tried}, and it has sent nothing for ${inDeltas(silence, delta / 1000)}.`;
-    return new Overdue({ nodes: [node], must: 'make an attempt', since: since.ref }, because);
+    return new Overdue(
+      { nodes: [node], must: 'make an attempt', absent: anAttempt(acceptors), since: since.ref },
+      because,
+    );
   }
   return undefined;
 }
@@ -59,13 +74,14 @@ export const nextAttempt = property<Patience>({
   class: 'convention',
   rule: `A proposer that has a value, or a learner to answer, starts its next attempt within ${SILENCE_MAX} Δ.`,
   source: 'handout, part B',
-  cause: findings((run) => lateAttempt(run, silenceIn(optionsIn(run))), stuckProposer),
+  cause: [(run: Run) => lateAttempt(run, silenceIn(optionsIn(run))), stuckProposer],
   lecture: 'progress',
   kind: 'always',
   goal: 'a proposer starts a second attempt',
   exercised: ({ again }) => again,
   initial: (context) => ({
     of: {},
+    acceptors: context.nodes.filter(isAcceptor),
     half: halfOf(context.nodes),
     silence: silenceIn(optionsOf(context)),
     delta: deltaOf(context),

@@ -1,9 +1,20 @@
 /** Parts B and C: the safety properties about which value is chosen. */
 
-import { entry, type Facts, type NodeId, own, type Ref, showName, typed, Violation } from '#course';
+import {
+  type Evidence,
+  entry,
+  type Facts,
+  type NodeId,
+  own,
+  type Ref,
+  showName,
+  typed,
+  Violation,
+  violationKind,
+} from '#course';
+import type { Proposal } from '../../messages.ts';
 import { hastyConclusion } from '../causes/learner.ts';
 import { secondChoice } from '../causes/proposer.ts';
-import { findings } from '../causes/run.ts';
 import {
   acceptedIn,
   halfOf,
@@ -11,6 +22,7 @@ import {
   isLearner,
   isProposer,
   isScriptedProposer,
+  keyOf,
   learnedIn,
   majorityOf,
   type PaxosTypes,
@@ -49,7 +61,7 @@ export function count(state: Choice, fact: Facts<PaxosTypes>['send']): Choice['c
   const accepted = acceptedIn(message);
   if (accepted === null || !isAcceptor(node)) return null;
   const { n, value } = accepted;
-  const votes = entry(state.votes, `${n} ${value}`, {});
+  const votes = entry(state.votes, keyOf(accepted), {});
   if (votes[node]) return null;
   votes[node] = true;
   if (Object.keys(votes).length !== state.majority) return null;
@@ -65,27 +77,67 @@ export const acceptedByHalf = ({ votes, half }: Choice): string[] =>
     .filter(([, acceptors]) => Object.keys(acceptors).length >= half)
     .map(([proposal]) => proposal.slice(proposal.indexOf(' ') + 1));
 
-export const oneValueChosen = property<Choice>({
+/** `Choice`, and what is needed to say who may be at fault. */
+interface Suspects extends Choice {
+  /** By number and value: the first accept from a proposer that is not scripted. */
+  readonly proposed: { [proposal: string]: { readonly node: NodeId; readonly ref: Ref } };
+  readonly scripted: { [acceptor: NodeId]: true };
+}
+
+type Chosen = NonNullable<Choice['chosen']>;
+
+const choosesTwice = violationKind(
+  ({ first, second }: { first: Proposal; second: Proposal }) =>
+    `${showName(first.value)} was chosen with number ${first.n}, ` +
+    `and now ${showName(second.value)} is chosen with number ${second.n}.`,
+);
+
+/**
+ * The higher-numbered proposal should have had the other one's value (§2.2, P2b). Its proposer may be at fault, or an
+ * acceptor that is in both majorities. If the test made that proposal, the other one should not have been sent.
+ */
+function secondValue({ proposed, scripted, votes }: Suspects, first: Chosen, second: Chosen): Violation {
+  const [lower, higher] = first.n <= second.n ? [first, second] : [second, first];
+  const inBoth = Object.keys(votes[keyOf(first)] ?? {}).filter((it) => votes[keyOf(second)]?.[it] && !scripted[it]);
+  const departure = proposed[keyOf(higher)];
+  const accept = departure ?? proposed[keyOf(lower)];
+  const field = departure && { path: ['value'], expected: { is: lower.value } };
+  return new Violation(
+    {
+      facts: [first.ref, second.ref],
+      subject: accept && { kind: 'send', in: accept.ref, ...field },
+      nodes: [...(accept ? [accept.node] : []), ...inBoth.sort()],
+    },
+    choosesTwice({ first, second }),
+  );
+}
+
+export const oneValueChosen = property<Suspects>({
   id: 'one-value-chosen',
   class: 'safety',
   isGuarantee: true,
   rule: 'Only a single value is ever chosen, meaning accepted by a majority of acceptors with the same number.',
   source: 'Lamport 2001, §2.1',
-  cause: findings(secondChoice),
+  cause: [secondChoice],
   lecture: 'why-one-value',
   kind: 'always',
   goal: 'a value is chosen',
   exercised: ({ chosen }) => chosen !== null,
-  initial: ({ nodes }) => noChoice(nodes),
+  initial: ({ nodes }) => ({ ...noChoice(nodes), proposed: {}, scripted: {} }),
   on: {
+    request(state, { node, request }) {
+      if (request.type === 'send' && isAcceptor(node)) state.scripted[node] = true;
+      return state;
+    },
     send(state, fact) {
+      const { node, ref, message } = fact;
+      // In a model check, whose refs are all 0, this would only split states.
+      if (message.type === 'accept' && ref !== 0 && isProposer(node))
+        entry(state.proposed, keyOf(message), { node, ref });
       const found = count(state, fact);
       const first = state.chosen;
       if (found === null || first === null || found.value === first.value) return state;
-      const because =
-        `${showName(first.value)} was chosen with number ${first.n}, ` +
-        `and now ${showName(found.value)} is chosen with number ${found.n}.`;
-      return new Violation({ facts: [first.ref, found.ref] }, because);
+      return secondValue(state, first, found);
     },
   },
 });
@@ -104,7 +156,7 @@ export const learnedWasChosen = property<Learning>({
     'A learner reports a value to the application only if it has been chosen, and no agent sends `learned` with ' +
     'any other value.',
   source: 'Lamport 2001, §2.1 and §2.3',
-  cause: findings(hastyConclusion),
+  cause: [hastyConclusion],
   lecture: 'learners',
   kind: 'always',
   goal: 'an agent says what was chosen',
@@ -119,39 +171,58 @@ export const learnedWasChosen = property<Learning>({
       if (isScriptedProposer(node)) entry(state.values, message.value, true);
       if (!isLearner(node) && !isProposer(node)) return state;
       state.exercised = true;
-      const says = `${node} tells ${to} that ${showName(message.value)} was chosen`;
-      return unchosen(state, message.value, ref, says) ?? state;
+      return unchosen(state, ref, { node, to, value: message.value }) ?? state;
     },
     output(state, fact) {
       const learned = learnedIn(fact);
       if (learned === undefined) return state;
       state.exercised = true;
-      return unchosen(state, learned, fact.ref, `${fact.node} learns ${showName(learned)}`) ?? state;
+      return unchosen(state, fact.ref, { node: fact.node, value: learned }) ?? state;
     },
   },
 });
 
-function unchosen(state: Learning, value: string, ref: Ref, says: string): Violation | undefined {
+/** An agent says that a value is chosen: to another agent, or else to the application. */
+interface Claim {
+  readonly node: NodeId;
+  readonly to?: NodeId;
+  readonly value: string;
+}
+
+const says = ({ node, to, value }: Claim): string =>
+  to === undefined ? `${node} learns ${showName(value)}` : `${node} tells ${to} that ${showName(value)} was chosen`;
+
+const contradictsAnnouncement = violationKind(
+  (it: Claim & { announced: string }) =>
+    `${says(it)}, but ${showName(it.announced)} was announced earlier, when only half had accepted it.`,
+);
+const contradictsChoice = violationKind(
+  (it: Claim & { chosen: Proposal }) =>
+    `${says(it)}, but ${showName(it.chosen.value)} was chosen with number ${it.chosen.n}.`,
+);
+const claimsTooSoon = violationKind((it: Claim & { acceptances: { n: number; by: NodeId[] }[]; majority: number }) => {
+  const how = it.acceptances.map(({ n, by }) => `with number ${n} (by ${by.join(', ')})`).join(' and ') || 'by nobody';
+  return `${says(it)}, but it was accepted ${how}. To be chosen, it needs ${it.majority} acceptors with the same number.`;
+});
+
+function unchosen(state: Learning, ref: Ref, claim: Claim): Violation | undefined {
   const { chosen, votes, majority, values, early } = state;
-  if (early !== null && early.value !== value) {
-    const because = `${says}, but ${showName(early.value)} was announced earlier, when only half had accepted it.`;
-    return new Violation({ facts: [early.ref, ref] }, because);
-  }
+  const { value } = claim;
+  const insteadOf = (earlier: { value: string; ref: Ref }): Evidence => ({
+    facts: [earlier.ref, ref],
+    subject: { kind: claim.to === undefined ? 'output' : 'send', path: ['value'], expected: { is: earlier.value } },
+  });
+  if (early !== null && early.value !== value)
+    return new Violation(insteadOf(early), contradictsAnnouncement({ ...claim, announced: early.value }));
   if (own(values, value)) return undefined;
-  if (chosen !== null)
-    return new Violation(
-      { facts: [chosen.ref, ref] },
-      `${says}, but ${showName(chosen.value)} was chosen with number ${chosen.n}.`,
-    );
+  if (chosen !== null) return new Violation(insteadOf(chosen), contradictsChoice({ ...claim, chosen }));
   if (acceptedByHalf(state).includes(value)) {
     state.early ??= { value, ref };
     return undefined;
   }
-  const accepted = Object.entries(votes).flatMap(([proposal, acceptors]) => {
-    const [n] = proposal.split(' ', 1);
-    return proposal === `${n} ${value}` ? [`with number ${n} (by ${Object.keys(acceptors).sort().join(', ')})`] : [];
+  const acceptances = Object.entries(votes).flatMap(([key, acceptors]) => {
+    const n = Number.parseInt(key, 10);
+    return key === keyOf({ n, value }) ? { n, by: Object.keys(acceptors).sort() } : [];
   });
-  const how = accepted.length === 0 ? 'by nobody' : accepted.join(' and ');
-  const needs = `To be chosen, it needs ${majority} acceptors with the same number`;
-  return new Violation({ facts: [ref] }, `${says}, but it was accepted ${how}. ${needs}.`);
+  return new Violation({ facts: [ref] }, claimsTooSoon({ ...claim, acceptances, majority }));
 }

@@ -1,7 +1,7 @@
 /** Part B: habits that are safe among some agents, but not among all those that the specification allows. */
 import { entry, type Facts, type NodeId, type Ref, typed, Violation } from '#course';
 import { isProposer, type PaxosTypes } from '../protocol.ts';
-import { ofInteroperable } from './conventions.ts';
+import { ofInteroperable, sharesNumber, sharesPromisedNumber } from './conventions.ts';
 import { uniqueNumbers } from './proposer.ts';
 
 const { property } = typed<PaxosTypes>();
@@ -17,16 +17,20 @@ const twoNumbers = {
   exercised: ({ owner }: Owners) => Object.keys(owner).length > 1,
 } as const;
 
-/** A violation if a proposer prepares another one's number. `ending` completes its sentence. */
-function sharedNumber(state: Owners, fact: Facts<PaxosTypes>['send'], ending: string): Violation | undefined {
+/** A violation if a proposer prepares another one's number. */
+function sharedNumber(
+  state: Owners,
+  fact: Facts<PaxosTypes>['send'],
+  kind: typeof sharesNumber,
+): Violation | undefined {
   const { node, ref, message } = fact;
   if (message.type !== 'prepare' || !isProposer(node)) return undefined;
   const owner = entry(state.owner, message.n, { node, ref });
   if (owner.node === node) return undefined;
-  return new Violation(
-    { facts: [owner.ref, ref] },
-    `${owner.node} and ${node} both use the number ${message.n}${ending}`,
-  );
+  const { n } = message;
+  const nodes = [owner.node, node] as const;
+  const subject = { kind: 'send', path: ['n'], expected: { isNot: n } } as const;
+  return new Violation({ facts: [owner.ref, ref], subject, nodes }, kind({ nodes, n }));
 }
 
 /** Scenario scripts check the majorities. */
@@ -34,7 +38,7 @@ export const interoperable = property<Owners>({
   ...ofInteroperable,
   ...twoNumbers,
   initial: () => ({ owner: {} }),
-  on: { send: (state, fact) => sharedNumber(state, fact, '.') ?? state },
+  on: { send: (state, fact) => sharedNumber(state, fact, sharesNumber) ?? state },
 });
 
 interface Sharing extends Owners {
@@ -62,7 +66,7 @@ export const numbersFitAcceptors = property<Sharing>({
     send(state, fact) {
       const { node, to, message } = fact;
       if (message.type === 'promise') state.promisesBoth ||= entry(state.promisedTo, `${node} ${message.n}`, to) !== to;
-      const found = sharedNumber(state, fact, ', and your acceptor promises the same number to two proposers.');
+      const found = sharedNumber(state, fact, sharesPromisedNumber);
       return state.promisesBoth && found !== undefined ? found : state;
     },
   },

@@ -1,5 +1,5 @@
 /** Part D: a proposer that was told to lead keeps its promises until it has a reason to start again. */
-import { type NodeId, type Ref, typed, Violation } from '#course';
+import { type NodeId, type Ref, typed, Violation, violationKind } from '#course';
 import { deltaOf, isProposer, majorityOf, type PaxosTypes } from '../protocol.ts';
 import { stableProposer } from './costs.ts';
 
@@ -27,6 +27,11 @@ interface Leads {
   readonly delta: number;
   exercised: boolean;
 }
+
+const wastesPromises = violationKind(
+  ({ node, promised, n }: { node: NodeId; promised: number; n: number }) =>
+    `A majority has promised ${promised}, but ${node} prepares ${n} instead of using it.`,
+);
 
 /** Used in storms. Statistical tests check the number of message delays. */
 export const staysReady = property<Leads>({
@@ -69,8 +74,7 @@ export const staysReady = property<Leads>({
       if (!isProposer(node) || message.type !== 'prepare' || message.n === lead?.n) return state;
       state.of[node] = { n: message.n, until: at + 2 * state.delta, promised: {}, ready: null, isOver: false };
       if (lead === undefined || lead.ready === null || lead.isOver || !state.leaders[node]) return state;
-      const because = `A majority has promised ${lead.n}, but ${node} prepares ${message.n} instead of using it.`;
-      return new Violation({ facts: [lead.ready, ref] }, because);
+      return new Violation({ facts: [lead.ready, ref] }, wastesPromises({ node, promised: lead.n, n: message.n }));
     },
   },
 });

@@ -1,9 +1,30 @@
 /** Part C: when a learner asks, when it must learn, and what it reports. */
 
-import { eventOf, type NodeId, Overdue, type Ref, showName, typed, Violation } from '#course';
+import {
+  causeOf,
+  eventOf,
+  type NodeId,
+  Overdue,
+  occasionOf,
+  type Ref,
+  showName,
+  typed,
+  Violation,
+  violationKind,
+} from '#course';
 import { ignoredNews, mistimedQuery } from '../causes/learner.ts';
-import { findings, occasionOf } from '../causes/run.ts';
-import { deltaOf, inDeltas, isLearner, learnedIn, majorityOf, type PaxosTypes, REACTION_MAX } from '../protocol.ts';
+import type { Run } from '../causes/run.ts';
+import {
+  deltaOf,
+  inDeltas,
+  isLearner,
+  learnedIn,
+  learningOf,
+  majorityOf,
+  optionsOf,
+  type PaxosTypes,
+  REACTION_MAX,
+} from '../protocol.ts';
 import { learnedInTheEnd } from './progress.ts';
 
 const { property } = typed<PaxosTypes>();
@@ -15,17 +36,19 @@ const ASKS_TO = 20;
 interface Asking {
   /** For each learner that has not learned since it booted: when it last asked, or else when it booted. */
   readonly since: { [learner: NodeId]: { readonly at: number; readonly ref: Ref; readonly hasAsked: boolean } };
+  readonly proposers: readonly NodeId[];
   readonly delta: number;
   readonly end: number;
   asked: boolean;
 }
 
-function overdue({ since, delta }: Asking, at: number): Violation | undefined {
+function overdue({ since, proposers, delta }: Asking, at: number): Violation | undefined {
   for (const [node, last] of Object.entries(since)) {
     if (at <= last.at + ASKS_TO * delta + 1000) continue;
     const limit = inDeltas(ASKS_TO, delta / 1000);
     const because = `${node} has not learned the value, and has not asked a proposer for ${limit}.`;
-    return new Overdue({ nodes: [node], must: 'ask a proposer', since: last.ref }, because);
+    const absent = { kind: 'send', pattern: { type: 'query' }, to: proposers } as const;
+    return new Overdue({ nodes: [node], must: 'ask a proposer', absent, since: last.ref }, because);
   }
   return undefined;
 }
@@ -37,12 +60,18 @@ export const learnerAsks = property<Asking>({
     `A learner that has not learned the value asks a proposer every ${ASKS_FROM} to ${ASKS_TO} Δ. ` +
     'A learner that has learned it does not ask.',
   source: 'handout, part C',
-  cause: findings((run) => mistimedQuery(run, ASKS_TO)),
+  cause: [(run: Run) => mistimedQuery(run, ASKS_TO)],
   lecture: 'learners',
   kind: 'always',
   goal: 'a learner asks',
   exercised: ({ asked }) => asked,
-  initial: (context) => ({ since: {}, delta: deltaOf(context), end: 1000 * context.until, asked: false }),
+  initial: (context) => ({
+    since: {},
+    proposers: optionsOf(context).proposers,
+    delta: deltaOf(context),
+    end: 1000 * context.until,
+    asked: false,
+  }),
   on: {
     boot(state, { node, at, ref }) {
       if (isLearner(node)) state.since[node] = { at, ref, hasAsked: false };
@@ -84,7 +113,7 @@ interface News {
   n: number;
   voters: { [acceptor: NodeId]: true };
   /** The message from which it could tell what was chosen. */
-  told: { readonly at: number; readonly ref: Ref } | null;
+  told: { readonly value: string; readonly at: number; readonly ref: Ref } | null;
 }
 
 interface Listening {
@@ -101,13 +130,16 @@ function deaf({ of, patience }: Listening, node: NodeId, at: number): Violation 
   if (told === null || at <= told.at + patience) return undefined;
   const limit = inDeltas(REACTION_MAX, patience / REACTION_MAX / 1000);
   const because = `${node} can now tell what was chosen, but ${limit} later it has not learned it.`;
-  return new Overdue({ nodes: [node], must: 'learn the chosen value', since: told.ref }, because);
+  return new Overdue(
+    { nodes: [node], must: 'learn the chosen value', absent: learningOf(told.value), since: told.ref },
+    because,
+  );
 }
 
 /** A learner may forget the acceptances of a proposal once it has heard of a higher number. */
 export const learnsWhenTold = property<Listening>({
   ...learnedInTheEnd,
-  cause: findings(ignoredNews),
+  cause: [ignoredNews],
   kind: 'always',
   goal: 'a learner is told what was chosen',
   exercised: ({ exercised }) => exercised,
@@ -138,7 +170,11 @@ export const learnsWhenTold = property<Listening>({
       if (news === undefined) return state;
       if (message.type === 'accepted' && message.n > news.n) Object.assign(news, { n: message.n, voters: {} });
       if (message.type === 'accepted' && message.n === news.n) news.voters[from] = true;
-      if (message.type === 'learned' || Object.keys(news.voters).length >= state.majority) news.told ??= { at, ref };
+      if (
+        message.type === 'learned' ||
+        (message.type === 'accepted' && Object.keys(news.voters).length >= state.majority)
+      )
+        news.told ??= { value: message.value, at, ref };
       state.exercised ||= news.told !== null;
       return deaf(state, node, at) ?? state;
     },
@@ -155,14 +191,20 @@ interface Told {
   exercised: boolean;
 }
 
+const showsOtherValue = violationKind(
+  ({ node, learned, told }: { node: NodeId; learned: string | null | undefined; told: string | null }) =>
+    `${node}'s status says that it has learned ${showName(learned ?? 'nothing')}, but it told the application ` +
+    `${showName(told ?? 'nothing')}.`,
+);
+
 export const learnedOnce = property<Told>({
   id: 'learned-once',
   class: 'convention',
   rule: 'A learner reports the value to the application once per boot, and its status agrees.',
   source: 'handout, part C',
   cause: [
-    { saying: ['status says'], text: 'Set what the status shows in the same handler that outputs the value.' },
-    ...findings(({ second }) => second && `${second.node} outputs it again ${occasionOf(second)}.`),
+    causeOf(showsOtherValue, 'Set what the status shows in the same handler that outputs the value.'),
+    ({ second }: Run) => second && `${second.node} outputs it again ${occasionOf(second)}.`,
   ],
   lecture: 'learners',
   kind: 'always',
@@ -195,11 +237,12 @@ export const learnedOnce = property<Told>({
       if (!isLearner(node) || after === null) return state; // null: a scripted learner
       const { learned } = after;
       const told = state.told[node];
-      if (learned === (told?.value ?? null)) return state;
-      const because =
-        `${node}'s status says that it has learned ${showName(learned ?? 'nothing')}, but it told the application ` +
-        `${showName(told?.value ?? 'nothing')}.`;
-      return new Violation({ facts: [told?.ref ?? ref, ref] }, because);
+      const is = told?.value ?? null;
+      if (learned === is) return state;
+      return new Violation(
+        { facts: [told?.ref ?? ref, ref], subject: { kind: 'status', path: ['learned'], expected: { is } } },
+        showsOtherValue({ node, learned, told: is }),
+      );
     },
   },
 });

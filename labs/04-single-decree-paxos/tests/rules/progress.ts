@@ -3,14 +3,14 @@
 import { type Fold, type NodeId, Overdue, type Ref, showName, typed } from '#course';
 import { ignoredNews, ignoredQuery, tooFewQueries } from '../causes/learner.ts';
 import { endlessDuel, stuckProposer } from '../causes/progress.ts';
-import { findings } from '../causes/run.ts';
-import { isLearner, isProposer, type PaxosTypes, valueIn } from '../protocol.ts';
+import { anAttempt, isAcceptor, isLearner, isProposer, learningOf, type PaxosTypes, valueIn } from '../protocol.ts';
 import { acceptedByHalf, type Choice, count, noChoice } from './choice.ts';
 import { decisionDelays } from './costs.ts';
 
 const { property } = typed<PaxosTypes>();
 
 interface Progress extends Choice {
+  readonly acceptors: readonly NodeId[];
   /** By proposer: the value that the application gave it since it booted. */
   readonly wanted: { [proposer: NodeId]: { readonly value: string; readonly ref: Ref } };
   /** Learners that are up and have not learned in this boot. */
@@ -29,6 +29,7 @@ interface Progress extends Choice {
 const progress = {
   initial: ({ nodes, healAt }) => ({
     ...noChoice(nodes),
+    acceptors: nodes.filter(isAcceptor),
     wanted: {},
     waiting: {},
     hasStatus: {},
@@ -81,7 +82,11 @@ function nothingChosen(state: Progress): Overdue | undefined {
   const because =
     `${node} was asked to propose ${showName(value)}, but nothing was ever chosen; ` +
     `${heals ? 'after the network healed, ' : ''}${numbers} prepared.`;
-  return new Overdue({ nodes: Object.keys(wanted), isAny: true, must: 'get a value chosen', since: ref }, because);
+  const absent = anAttempt(state.acceptors);
+  return new Overdue(
+    { nodes: Object.keys(wanted), isAny: true, must: 'get a value chosen', absent, since: ref },
+    because,
+  );
 }
 
 function nothingLearned(state: Progress): Overdue | undefined {
@@ -91,7 +96,10 @@ function nothingLearned(state: Progress): Overdue | undefined {
     .sort();
   if (chosen === null || learners.length === 0) return nothingChosen(state);
   const because = `${showName(chosen.value)} was chosen, but ${learners.join(', ')} never learned it.`;
-  return new Overdue({ nodes: learners, must: 'learn the chosen value', since: chosen.ref }, because);
+  return new Overdue(
+    { nodes: learners, must: 'learn the chosen value', absent: learningOf(chosen.value), since: chosen.ref },
+    because,
+  );
 }
 
 export const chosenInTheEnd = property<Progress>({
@@ -101,7 +109,7 @@ export const chosenInTheEnd = property<Progress>({
     'If a proposer has a value, a majority of acceptors is up and the network is healthy, some value is ' +
     'eventually chosen.',
   source: 'Lamport 2001, §2.4',
-  cause: findings(stuckProposer),
+  cause: [stuckProposer],
   lecture: 'numbers',
   kind: 'eventually',
   ...progress,
@@ -113,7 +121,7 @@ export const learnedInTheEnd = property<Progress>({
   class: 'liveness',
   rule: 'Every learner that is up eventually learns the chosen value, even if it missed every message about it.',
   source: 'Lamport 2001, §2.3',
-  cause: findings(ignoredNews, tooFewQueries, ignoredQuery, stuckProposer),
+  cause: [ignoredNews, tooFewQueries, ignoredQuery, stuckProposer],
   lecture: 'learners',
   kind: 'eventually',
   ...progress,
@@ -140,7 +148,13 @@ const duelling = (limit: number): Fold<Progress, PaxosTypes> => ({
         `${out.node} sends proposal ${out.n}, and ${node} prepares ${message.n} before it is chosen. ` +
         `${limit} proposals in a row were pre-empted like this.`;
       const since = state.wanted[out.node]?.ref ?? 'start';
-      return new Overdue({ nodes: [out.node, node], isAny: true, must: 'get a value chosen', since }, because);
+      // What is absent is an accept that arrives in time, and this prepare is the last to prevent one.
+      const absent = { kind: 'send', pattern: { type: 'accept' }, to: state.acceptors } as const;
+      const subject = { kind: 'send', in: ref } as const;
+      return new Overdue(
+        { nodes: [out.node, node], isAny: true, must: 'get a value chosen', absent, subject, since },
+        because,
+      );
     },
   },
 });
@@ -152,7 +166,7 @@ export const duelsEnd = property<Progress>({
     'Proposers do not keep pre-empting each other: ' +
     'once the network is healthy, a value is eventually chosen and learned.',
   source: 'Lamport 2001, §2.4',
-  cause: findings(ignoredNews, endlessDuel, ignoredQuery, stuckProposer),
+  cause: [ignoredNews, endlessDuel, ignoredQuery, stuckProposer],
   lecture: 'progress',
   kind: 'eventually',
   ...duelling(100),
@@ -162,7 +176,7 @@ export const duelsEnd = property<Progress>({
 /** With proper backoff, twenty proposals in a row are hardly ever pre-empted. */
 export const duelsAreShort = property<Progress>({
   ...decisionDelays,
-  cause: findings(endlessDuel),
+  cause: [endlessDuel],
   lecture: 'progress',
   kind: 'always',
   goal: 'a proposal is sent',

@@ -4,7 +4,6 @@ import { entry, eventOf, type Fold, type NodeId, Overdue, type Ref, typed, Viola
 import type { ProposerStatus } from '../../messages.ts';
 import { ignoredQuery, keptSecret } from '../causes/learner.ts';
 import { stuckProposer } from '../causes/progress.ts';
-import { findings } from '../causes/run.ts';
 import { deltaOf, inDeltas, isProposer, majorityOf, optionsOf, type PaxosTypes } from '../protocol.ts';
 import { messagesPerDecision } from './costs.ts';
 
@@ -92,7 +91,11 @@ function untold({ owed, delta }: Telling, at: number): Violation | undefined {
   if (first === undefined || first.until >= at) return undefined;
   const silence = `it did not tell ${first.to} within ${inDeltas(1, delta / 1000)}`;
   const because = `${first.from} knows what was chosen. ${first.why}, but ${silence}.`;
-  return new Overdue({ nodes: [first.from], must: `tell ${first.to} what was chosen`, since: first.ref }, because);
+  const absent = { kind: 'send', pattern: { type: 'learned' }, to: [first.to] } as const;
+  return new Overdue(
+    { nodes: [first.from], must: `tell ${first.to} what was chosen`, absent, since: first.ref },
+    because,
+  );
 }
 
 export const whoKnowsTells = property<Telling>({
@@ -102,7 +105,7 @@ export const whoKnowsTells = property<Telling>({
     'A proposer that knows what was chosen tells any learner that asks or is waiting. ' +
     'When the distinguished learner learns the value, it tells the other learners.',
   source: 'Lamport 2001, §2.3',
-  cause: findings(keptSecret, ignoredQuery, stuckProposer),
+  cause: [keptSecret, ignoredQuery, stuckProposer],
   lecture: 'learners',
   kind: 'always',
   goal: 'an agent that knows what was chosen must tell another',

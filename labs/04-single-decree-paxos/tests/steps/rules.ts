@@ -1,5 +1,5 @@
 /** Properties that exist only to check a step: how a proposer numbers its attempts, and how it spaces them. */
-import { entry, type NodeId, ofLesson, type Ref, typed, Violation } from '#course';
+import { type Evidence, entry, type NodeId, ofLesson, type Ref, typed, Violation } from '#course';
 import type { PaxosTypes } from '../protocol.ts';
 import { deltas } from '../worlds/script-words.ts';
 
@@ -38,7 +38,7 @@ export const numbersGrow = property<{
       if (n === last.n && !last.hasCrashed && last.count <= REPEATS_MAX) return latest;
       const when = last.hasCrashed ? 'before its crash' : 'earlier';
       return new Violation(
-        { facts: [last.ref, ref] },
+        { facts: [last.ref, ref], subject: { kind: 'send', path: ['n'], expected: { above: last.n } } },
         `${node} prepared ${last.n} ${when}, and now prepares ${n} instead of a higher number.`,
       );
     },
@@ -51,7 +51,7 @@ export const RETRIES = 10;
  * Judges the first `RETRIES` gaps between the prepares of p1, and those of p2, in ms. It does not ask for randomness,
  * because proposers may also take turns by rank. Its state is the times of each one's prepares, in µs.
  */
-const gapsRule = (problemWith: (ofP1: number[], ofP2: number[]) => string | undefined) =>
+const backsOff = (judge: (ofP1: number[], ofP2: number[], evidence: Evidence) => Violation | undefined) =>
   property<{ [proposer: NodeId]: number[] }>({
     ...ofProposers,
     id: 'backs-off',
@@ -63,25 +63,26 @@ const gapsRule = (problemWith: (ofP1: number[], ofP2: number[]) => string | unde
         const gapsOf = (all: number[] = []) =>
           all.slice(1, RETRIES + 1).map((time, index) => Math.round((time - (all[index] ?? 0)) / 1000));
         const [ofP1, ofP2] = [gapsOf(sentAt.p1), gapsOf(sentAt.p2)];
-        const problem = ofP1.length + ofP2.length === 2 * RETRIES ? problemWith(ofP1, ofP2) : undefined;
-        return problem === undefined ? sentAt : new Violation({ facts: [ref] }, problem);
+        if (ofP1.length + ofP2.length < 2 * RETRIES) return sentAt;
+        return judge(ofP1, ofP2, { facts: [ref], nodes: ['p1', 'p2'] }) ?? sentAt;
       },
     },
   });
 
-export const gapsDiffer = gapsRule((ofP1, ofP2) => {
+export const gapsDiffer = backsOff((ofP1, ofP2, evidence) => {
   if (ofP1.some((gap, index) => gap !== ofP2[index])) return undefined;
-  return `p1 and p2 left the same gaps between their attempts: ${ofP1.join(', ')} ms.`;
+  return new Violation(evidence, `p1 and p2 left the same gaps between their attempts: ${ofP1.join(', ')} ms.`);
 });
 
 /** The largest Δ of the lab, so that a range that ignores it is likely to be too small. In ms. */
 export const LARGE_DELTA = 100;
 
-export const gapsLeaveRoom = gapsRule((ofP1, ofP2) => {
+export const gapsLeaveRoom = backsOff((ofP1, ofP2, evidence) => {
   const [least, most] = [Math.min(...ofP1, ...ofP2), Math.max(...ofP1, ...ofP2)];
   if (most - least > 4 * LARGE_DELTA) return undefined;
-  return (
+  return new Violation(
+    evidence,
     `The gaps between attempts all lie between ${least} and ${most} ms, ` +
-    `but an attempt may need ${deltas(4, LARGE_DELTA)} to itself.`
+      `but an attempt may need ${deltas(4, LARGE_DELTA)} to itself.`,
   );
 });

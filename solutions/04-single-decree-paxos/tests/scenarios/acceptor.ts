@@ -57,7 +57,7 @@ export const acceptorScenarios: readonly Test[] = [
       never(
         sends('a1', 'l2', { type: 'accepted' }),
         soon,
-        'a1 told l2 that it accepted proposal 2 (x), but that is the job of the distinguished learner, l1.',
+        paxos.bypassesDistinguished({ node: 'a1', to: 'l2', proposal: { n: 2, value: 'x' }, distinguished: 'l1' }),
       ),
     ],
   }),

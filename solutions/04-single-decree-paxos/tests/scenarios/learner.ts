@@ -79,7 +79,7 @@ export const learnerScenarios: readonly Test[] = [
     script: [
       tell(['a1', 'a4', 'a4'], 3, 'x'),
       assume(sends('a4', 'l1', { type: 'accepted' }), soon, 'a4 did not report its acceptance.'),
-      never(learns('l1'), soon, 'l1 learned x, but only two of four acceptors accepted it, which is not a majority.'),
+      never(learns('l1'), soon, paxos.learnsFromHalf({ node: 'l1', value: 'x' })),
       tell(['a2'], 3, 'x'),
       assume(
         learns('l1', 'x'),

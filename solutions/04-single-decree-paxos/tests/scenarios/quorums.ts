@@ -54,7 +54,7 @@ export const quorumScenarios: readonly Test[] = [
         // Number 1 needs no promises. The third proposer is unlikely to own it.
         sendsMatching({ type: 'accept', where: ({ n }) => n !== 1 }),
         6 * DELTA,
-        'p3 sent its proposal, but only two of four acceptors are up, which is not a majority.',
+        paxos.proposesWithHalf({ node: 'p3' }),
       ),
     ],
   }),
@@ -70,11 +70,7 @@ export const quorumScenarios: readonly Test[] = [
       ask('p1', propose('x')),
       assume(paxos.persuades('p1', 'x', 4), eventually, 'p1 was asked to propose x, but no acceptor accepted it.'),
       says('l1', 'p1', { type: 'query' }),
-      never(
-        sends('p1', 'l1', { type: 'learned' }),
-        35 * DELTA,
-        'p1 told l1 that a value is chosen, but its accepts reach only two of four acceptors, which is not a majority.',
-      ),
+      never(sends('p1', 'l1', { type: 'learned' }), 35 * DELTA, paxos.announcesWithHalf({ node: 'p1', to: 'l1' })),
       crash('p1'),
     ],
   }),
