@@ -70,6 +70,8 @@ const accountedFor = [
   ...(slowTest.match(/(?<=\b(run|start|startAndStop|type)\(\s*['`])[^'`]+/g) ?? []),
   // `tarball.system.test.ts` runs these, and fails if there is another block.
   ...examplesIn('grader/docs/teaching.md', 'sh').flatMap(linesOf),
+  // `examples.system.test.ts` does the same with these.
+  ...examplesIn('grader/docs/writing-a-lab.md', 'sh').flatMap(linesOf),
   ...runElsewhere.map(([command]) => command),
   ...Object.keys(notRun),
 ];
