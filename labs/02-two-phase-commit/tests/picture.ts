@@ -1,19 +1,19 @@
 /** The two copies of each page in part A; each process's transactions, records and locks in parts B and C. */
 import {
   type Box,
+  type DetailedViolation,
   type DrawPicture,
+  involves,
   type Json,
   type Loose,
   legendOf,
-  mentions,
   type NodeView,
   own,
   type Picture,
-  showName,
   withDashes,
 } from '#course';
 import type { CommitTypes, StableTypes } from './protocol.ts';
-import { done, type Tx } from './rules/ledger.ts';
+import { done, type Tx, transactionOf } from './rules/ledger.ts';
 
 type Storage = NodeView<StableTypes>;
 type Process = NodeView<CommitTypes>;
@@ -22,13 +22,13 @@ const PAGES_MAX = 4;
 const TRANSACTIONS_MAX = 4;
 const ACCOUNTS_MAX = 3;
 
-export const picture: DrawPicture = (nodes, violation) =>
+export const picture: DrawPicture = (nodes, _sentence, violation) =>
   nodes[0]?.role === 'storage' ? pages(nodes[0], violation) : bank(nodes, violation);
 
-function pages({ node, pages, damage, requests, status }: Storage, violation: string): Picture {
+function pages({ node, pages, damage, requests, status }: Storage, violation: DetailedViolation | undefined): Picture {
   const asked = requests.flatMap(({ request }) => ('page' in request ? [request.page] : []));
-  const named = Array.from(violation.matchAll(/page (\d+)/gi), ([, page]) => Number(page));
-  const shown = last([...pages.keys(), ...asked, ...named], PAGES_MAX).sort((a, b) => a - b);
+  const involved = [violation?.details, violation?.absent?.pattern].flatMap<number>((it) => Object(it).page ?? []);
+  const shown = last([...pages.keys(), ...asked, ...involved], PAGES_MAX).sort((a, b) => a - b);
   const lost = status?.lost ?? [];
   const boxes = shown.flatMap((page, i) => {
     const texts = [0, 1].map((copy) => damage[copy]?.get(page) ?? JSON.stringify(pages.get(page)?.[copy] ?? null));
@@ -60,18 +60,19 @@ const looks: { readonly [state: string]: Pick<Box, 'colour' | 'isTentative'> } =
   'output abort': { colour: 'bad' },
 };
 
-function bank(nodes: readonly Process[], violation: string): Picture {
-  const isNamed = (name: string) => mentions(violation, showName(name));
+function bank(nodes: readonly Process[], violation: DetailedViolation | undefined): Picture {
+  const isInvolved = (name: string) => involves(violation, name);
+  const subject = violation && transactionOf(violation);
   const begun = nodes.flatMap(({ requests }) => requests.filter(({ request }) => request.type === 'begin'));
   const holders = nodes.flatMap(({ status }) => Object.values(status?.locks ?? {}));
   const open = [...nodes.flatMap(inDoubt), ...holders];
   const all = begun.map(({ request }) => request.tx);
   // A transaction that is still in doubt, or holds a lock, matters more than the ones that began after it.
-  const chosen = last([...all, ...open, ...all.filter(isNamed)], TRANSACTIONS_MAX);
+  const chosen = last([...all, ...open, ...all.filter((tx) => tx === subject || isInvolved(tx))], TRANSACTIONS_MAX);
   const shown = all.filter((tx) => chosen.includes(tx));
-  const accounts = nodes.map((process) => accountsOf(process, isNamed));
+  const accounts = nodes.map((process) => accountsOf(process, isInvolved));
   const width = Math.max(0, ...accounts.map(({ length }) => length));
-  const isReport = violation !== '';
+  const isReport = violation !== undefined;
   const balances = nodes.flatMap(({ status }) => Object.keys(status?.balances ?? {}));
   const legend = [
     width > 0 ? 'Balances, then the state of each transaction.' : 'The state of each transaction.',
@@ -108,11 +109,11 @@ const last = <T>(values: readonly T[], most: number): T[] => [...new Set([...val
 const inDoubt = (process: Process): Tx[] =>
   Object.keys(process.status?.tx ?? {}).filter((tx) => stateOf(process, tx) === 'prepared');
 
-/** If there are too many accounts to show, those that the violation names come first, then the locked ones. */
-function accountsOf({ status }: Process, isNamed: (name: string) => boolean): Box[] {
+/** If there are too many accounts to show, those that the violation involves come first, then the locked ones. */
+function accountsOf({ status }: Process, isInvolved: (name: string) => boolean): Box[] {
   const { balances = {}, locks = {} }: Loose<CommitTypes['status']> = status ?? { tx: {} };
   const all = Object.keys(balances).reverse();
-  const names = last([...all, ...Object.keys(locks), ...all.filter(isNamed)], ACCOUNTS_MAX).sort();
+  const names = last([...all, ...Object.keys(locks), ...all.filter(isInvolved)], ACCOUNTS_MAX).sort();
   return names.map((name, column) => {
     const text = `${name}: ${own(balances, name) ?? '?'}`;
     const holder = own(locks, name);

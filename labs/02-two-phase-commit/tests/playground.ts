@@ -122,7 +122,10 @@ const block: Challenge = {
       deliver(state, { node, from, message, sent, ref }) {
         const isUncertain = message.type === 'answer' && message.outcome === 'uncertain';
         if (!isUncertain || state.isCoordinatorUp || !state.inDoubt[node] || !state.inDoubt[from]) return state;
-        return new Violation({ facts: [sent, ref] }, `${node} and ${from} are both in doubt about t1, and c is down.`);
+        return new Violation(
+          { facts: [sent, ref], subject: { kind: 'send', in: sent }, nodes: [node, from] },
+          `${node} and ${from} are both in doubt about t1, and c is down.`,
+        );
       },
     },
   }),

@@ -36,7 +36,11 @@ const noOverdraft = property<null>({
   on: {
     status(state, { node, after, ref }) {
       for (const [account, balance] of Object.entries(after.balances ?? {}))
-        if (balance < 0) return new Violation({ facts: [ref] }, `The balance of ${account} at ${node} is ${balance}.`);
+        if (balance < 0)
+          return new Violation(
+            { facts: [ref], subject: { kind: 'status', path: ['balances', account], expected: { atLeast: 0 } } },
+            `The balance of ${account} at ${node} is ${balance}.`,
+          );
       return state;
     },
   },

@@ -1,8 +1,8 @@
 /** Findings for a decision that is wrong: AC1 to AC3. */
-import { firstOf, mentions } from '#course';
+import { firstOf, involves } from '#course';
 import type { Outcome } from '../../messages.ts';
 import { recordsOf } from './records.ts';
-import type { Finder, Handler, Story } from './run.ts';
+import { type Handler, type Story, withStory } from './run.ts';
 import { paragraph } from './timers.ts';
 
 /** Where a node may have forgotten its yes or an outcome between the two handlers, or ''. */
@@ -10,9 +10,9 @@ function forgetting(story: Story, earlier: Handler, later: Handler, known: Outco
   const lapse = story.lapse(earlier, later, known);
   if (lapse === undefined) return '';
   const { node } = lapse;
-  if (lapse.event.cause.kind !== 'start') return `The status of ${node} drops ${story.name} in #${lapse.n}.`;
+  if (!lapse.isBoot) return `The status of ${node} drops ${story.name} in #${lapse.n}.`;
   // A later forced write makes a lazy one durable.
-  const since = story.at(node).filter(({ n }) => n > earlier.n && n < lapse.n);
+  const since = story.run.handlersOf(node).filter(({ n }) => n > earlier.n && n < lapse.n);
   const isLazy = recordsOf(story, [earlier]).at(-1)?.lazy && since.every(({ writes }) => writes.every((it) => it.lazy));
   return paragraph(
     lapse === later ? `That is when ${node} restarts.` : `In between, ${node} restarts in #${lapse.n}.`,
@@ -21,9 +21,9 @@ function forgetting(story: Story, earlier: Handler, later: Handler, known: Outco
 }
 
 /** A participant that voted yes decides without having been told. */
-export const decidesAlone: Finder = (story) =>
+export const decidesAlone = withStory((story) =>
   firstOf(story.writers, (node) => {
-    const handlers = story.isOwn(node) ? story.at(node) : [];
+    const handlers = story.isOwn(node) ? story.run.handlersOf(node) : [];
     const yes = handlers.find((it) => story.sends(it, { vote: 'yes' }));
     return firstOf(['abort', 'commit'] as const, (outcome) => {
       const first = handlers.find((it) => story.says(it, outcome) || story.receives(it, { outcome }));
@@ -35,11 +35,12 @@ export const decidesAlone: Finder = (story) =>
         forgetting(story, yes, first, 'yes'),
       );
     });
-  });
+  }),
+);
 
-export const votesAfterRefusing: Finder = (story) =>
+export const votesAfterRefusing = withStory((story) =>
   firstOf(story.writers, (node) => {
-    const handlers = story.isOwn(node) ? story.at(node) : [];
+    const handlers = story.isOwn(node) ? story.run.handlersOf(node) : [];
     const yes = handlers.find((it) => story.sends(it, { vote: 'yes' }));
     const refusal = handlers.find((it) => story.says(it, 'abort'));
     if (!yes || !refusal || refusal.n >= yes.n) return undefined;
@@ -49,23 +50,24 @@ export const votesAfterRefusing: Finder = (story) =>
       `${node} says "abort" in #${refusal.n}, but votes yes in #${yes.n}.`,
       forgetting(story, refusal, yes, 'abort'),
     );
-  });
+  }),
+);
 
-export const asksReader: Finder = (story) => {
+export const asksReader = withStory((story) => {
   const readers = Object.keys(story.work).filter((node) => !story.writers.includes(node));
   const asked = readers
-    .flatMap((node) => story.at(node))
+    .flatMap((node) => story.run.handlersOf(node))
     .find((it) => story.receives(it, { type: 'inquire' }) && story.says(it, 'abort'));
   return (
     asked &&
     `In #${asked.n}, ${asked.node} answers an inquiry from ${asked.from} with "abort". It only reads, so it need not ` +
       'remember its vote, and must not be asked.'
   );
-};
+});
 
-export const forgetsAcknowledged: Finder = (story) =>
+export const forgetsAcknowledged = withStory((story) =>
   firstOf(story.writers, (node) => {
-    const handlers = story.isOwn(node) ? story.at(node) : [];
+    const handlers = story.isOwn(node) ? story.run.handlersOf(node) : [];
     const acknowledges = handlers.find((it) => story.sends(it, { type: 'acknowledge' }));
     if (
       acknowledges === undefined ||
@@ -79,11 +81,12 @@ export const forgetsAcknowledged: Finder = (story) =>
         `in doubt in #${doubt.n}.`,
       forgetting(story, acknowledges, doubt, 'commit'),
     );
-  });
+  }),
+);
 
-export const coordinatorSaysBoth: Finder = (story) => {
+export const coordinatorSaysBoth = withStory((story) => {
   const { coordinator: node } = story;
-  const handlers = story.isOwn(node) ? story.at(node) : [];
+  const handlers = story.isOwn(node) ? story.run.handlersOf(node) : [];
   const commit = handlers.find((it) => story.says(it, 'commit'));
   const abort = handlers.find((it) => story.says(it, 'abort'));
   if (!commit || !abort) return undefined;
@@ -97,24 +100,24 @@ export const coordinatorSaysBoth: Finder = (story) => {
     (writer) =>
       !handlers.some((it) => it.n <= abort.n && it.from === writer && story.receives(it, { type: 'acknowledge' })),
   );
-  const waiting = unheard.find((writer) => mentions(story.run.because, writer)) ?? unheard[0];
-  if (waiting === undefined || story.outputs(abort)) return undefined;
+  const waiting = unheard.find((writer) => involves(story.run.violation, writer)) ?? unheard[0];
+  if (waiting === undefined || story.reports(abort)) return undefined;
   return paragraph(
     `${node} commits in #${commit.n}, but says "abort" in #${abort.n}, with no acknowledgement from ${waiting}.`,
     forgetting(story, commit, abort, 'commit'),
   );
-};
+});
 
 /** The violation's last handler replaces a decision of the same node. */
-export const decidesAgain: Finder = (story) => {
+export const decidesAgain = withStory((story) => {
   const { second: again } = story.run;
   if (again === undefined || !story.isOwn(again.node)) return undefined;
   const { n, node, message, timer } = again;
-  const earlier = story.at(node).find((it) => it.n < n && story.outputs(it));
+  const earlier = story.run.handlersOf(node).find((it) => it.n < n && story.reports(it));
   if (earlier === undefined) return undefined;
   if (story.receives(again, { type: 'prepare' }) && story.state(again) === 'prepared')
     return `${node} decides in #${earlier.n}, but takes the prepare in #${n} for a new transaction.`;
-  const opposite = story.outputs(earlier, 'commit') ? 'abort' : 'commit';
+  const opposite = story.reports(earlier, 'commit') ? 'abort' : 'commit';
   if (!story.says(again, opposite) && !story.state(again)?.startsWith(opposite)) return undefined;
   const forgets = forgetting(story, earlier, again, opposite === 'abort' ? 'commit' : 'abort');
   if (forgets !== '') return `${node} decides in #${earlier.n}, and differently in #${n}. ${forgets}`;
@@ -123,11 +126,11 @@ export const decidesAgain: Finder = (story) => {
     `${node} decides in #${earlier.n}, but lets the ${trigger} in #${n} change the outcome.`,
     story.receives(again, { outcome: 'abort' }) && 'A coordinator that has forgotten a commit says "abort" about it.',
   );
-};
+});
 
-export const commitsTooSoon: Finder = (story) => {
+export const commitsTooSoon = withStory((story) => {
   const { coordinator: node } = story;
-  const commit = story.at(node).find((it) => story.says(it, 'commit'));
+  const commit = story.run.handlersOf(node).find((it) => story.says(it, 'commit'));
   if (commit === undefined) return undefined;
   const votes = story.votes(commit.n);
   const [voter] = story.missing(votes.filter((it) => !story.receives(it, { vote: 'no' })));
@@ -140,4 +143,4 @@ export const commitsTooSoon: Finder = (story) => {
     votes.length === Object.keys(story.work).length &&
       `Of its ${votes.length} votes, some are from the same participant. Check whether it counts votes or voters.`,
   );
-};
+});

@@ -1,21 +1,21 @@
 /** The finding for a vote that ignores a lock. */
-import { own, showName } from '#course';
-import { type Handler, type Run, type Story, storiesOf } from './run.ts';
+import { own } from '#course';
+import type { Tx } from '../rules/ledger.ts';
+import { type Handler, type Run, type Story, storyOf } from './run.ts';
 import { paragraph } from './timers.ts';
 
-export function lockIgnored(run: Run): string | undefined {
+export function lockIgnored(
+  run: Run,
+  { tx, account, heldBy }: { tx: Tx; account: string; heldBy: Tx },
+): string | undefined {
   const { first: holds, second: votes } = run;
-  const stories = storiesOf(run);
-  const [holder, other] = [holds, votes].map((handler) =>
-    stories.find((it) => handler !== undefined && it.sends(handler, { type: 'vote' })),
-  );
+  const holder = storyOf(run, heldBy);
+  const other = storyOf(run, tx);
   if (!holds || !votes || !holder || !other) return undefined;
   const { node } = votes;
-  const account = other.work[node]?.find((op) => run.because.includes(`touches ${showName(op.account)},`))?.account;
-  if (account === undefined) return undefined;
   const isLocked = (status: Handler['after']) => own(status?.locks, account) !== undefined;
-  const release = holder
-    .at(node)
+  const release = run
+    .handlersOf(node)
     .findLast((it) => it.n > holds.n && it.n < votes.n && isLocked(it.before) && !isLocked(it.after));
   if (release !== undefined && !isLocked(votes.before))
     return `The lock disappears from the status of ${node} in #${release.n}.`;

@@ -1,7 +1,7 @@
 /** Findings for a transaction that is not committed, not decided, or not asked about. */
 import { firstOf, mentions, type NodeId, own, showName } from '#course';
 import { patience, recordOf } from '../rules/ledger.ts';
-import { type Finder, type Handler, type Story, timeBetween } from './run.ts';
+import { type Handler, type Story, timeBetween, withStory } from './run.ts';
 import { fateOfTimer, paragraph } from './timers.ts';
 
 /** Considers the timers that are named after the transaction, or else those that are not named after any. */
@@ -14,7 +14,7 @@ function timerOf({ run, tx, delay }: Story, from: Handler): string {
 
 /** Judges by the participant's own status. */
 function needlessNo(story: Story, node: NodeId): string | undefined {
-  const handlers = story.at(node);
+  const handlers = story.run.handlersOf(node);
   const no = handlers.find((it) => story.sends(it, { vote: 'no' }));
   if (no === undefined) return undefined;
   const votes = `${node} votes no in #${no.n}`;
@@ -46,18 +46,21 @@ function needlessNo(story: Story, node: NodeId): string | undefined {
 /** A node, rather than the network, is why this participant's vote is missing. */
 function neverVotes(story: Story, node: NodeId): string | undefined {
   const { coordinator } = story;
-  if (!story.begin.event.cut && !story.at(coordinator).some((it) => story.sends(it, { type: 'prepare' }, node)))
+  if (
+    !story.begin.event.cut &&
+    !story.run.handlersOf(coordinator).some((it) => story.sends(it, { type: 'prepare' }, node))
+  )
     return `${coordinator} sends ${node} no prepare.`;
-  const handlers = story.isOwn(node) ? story.at(node) : [];
+  const handlers = story.isOwn(node) ? story.run.handlersOf(node) : [];
   const prepare = handlers.find((it) => story.receives(it, { type: 'prepare' }) && !it.event.cut);
   if (prepare === undefined || handlers.some((it) => story.sends(it, { type: 'vote' }, coordinator))) return undefined;
   return `${node} receives the prepare in #${prepare.n}, but sends ${coordinator} no vote.`;
 }
 
-export const abortedNeedlessly: Finder = (story) => {
+export const abortedNeedlessly = withStory((story) => {
   const { coordinator, begin, delay, run } = story;
-  if (!mentions(run.because, 'commit')) return undefined; // a script may accept either outcome
-  const abort = story.at(coordinator).find((it) => story.says(it, 'abort'));
+  if (Object(run.violation.absent?.pattern).outcome !== 'commit') return undefined; // a script may accept either outcome
+  const abort = story.run.handlersOf(coordinator).find((it) => story.says(it, 'abort'));
   if (abort === undefined || abort.boot !== begin.boot) return undefined;
   const votes = story.votes(abort.n);
   const no = votes.find((it) => story.receives(it, { vote: 'no' }));
@@ -71,18 +74,20 @@ export const abortedNeedlessly: Finder = (story) => {
     `${coordinator} gives up on the votes in #${abort.n}, after ${waited} ms. ` +
     `A round trip may take 2Δ, which is ${2 * delay} ms here.`;
   return firstOf(missing, (node) => neverVotes(story, node)) ?? (waited <= 2 * delay ? tooSoon : undefined);
-};
+});
 
 /** For a coordinator that has not reported the outcome in time. */
 function coordinatorWaits(story: Story): string | undefined {
   const { coordinator: node, begin, name } = story;
-  const handlers = story.sinceBoot(node);
+  const handlers = story.run.lastBoot(node);
   const [boot] = handlers;
   if (boot === undefined || !story.isOwn(node) || !story.isUp(node)) return undefined;
-  const output = handlers.find((it) => story.outputs(it));
+  const output = handlers.find((it) => story.reports(it));
   if (output !== undefined && timeBetween(begin, output) <= patience * story.delay) return undefined;
   if (boot.boot !== begin.boot) {
-    const record = story.at(node).find((it) => it.writes.some(({ op, lazy }) => !lazy && recordOf(op) === story.tx));
+    const record = story.run
+      .handlersOf(node)
+      .find((it) => it.writes.some(({ op, lazy }) => !lazy && recordOf(op) === story.tx));
     if (record === undefined || output !== undefined) return undefined;
     return `${node} records ${name} in #${record.n}, but does not output the outcome after its restart in #${boot.n}.`;
   }
@@ -103,7 +108,7 @@ function coordinatorWaits(story: Story): string | undefined {
 
 /** The participant has the outcome, and does not report it. */
 function keepsQuiet(story: Story, node: NodeId): string | undefined {
-  const handlers = story.isOwn(node) ? story.sinceBoot(node) : [];
+  const handlers = story.isOwn(node) ? story.run.lastBoot(node) : [];
   const decided = handlers.find((it) => story.state(it) === 'committed' || story.state(it) === 'aborted');
   if (decided !== undefined)
     return paragraph(
@@ -111,7 +116,7 @@ function keepsQuiet(story: Story, node: NodeId): string | undefined {
         'not output `decided`, then or later.',
       decided === handlers[0] && 'After a restart, it must output the outcomes in its log again.',
     );
-  const yes = story.at(node).find((it) => story.sends(it, { vote: 'yes' }));
+  const yes = story.run.handlersOf(node).find((it) => story.sends(it, { vote: 'yes' }));
   const told = handlers.find(
     (it) =>
       yes && it.n > yes.n && (story.receives(it, { outcome: 'commit' }) || story.receives(it, { outcome: 'abort' })),
@@ -121,14 +126,14 @@ function keepsQuiet(story: Story, node: NodeId): string | undefined {
 
 /** Whether a process that is asked in this handler owes the outcome as its answer. */
 function mustKnow(story: Story, { node, n, boot }: Handler): boolean {
-  const handlers = story.at(node).filter((it) => it.n <= n);
-  if (handlers.some((it) => it.boot === boot && story.outputs(it))) return true;
+  const handlers = story.run.handlersOf(node).filter((it) => it.n <= n);
+  if (handlers.some((it) => it.boot === boot && story.reports(it))) return true;
   if (node === story.coordinator) return boot !== story.begin.boot;
   return !handlers.some((it) => story.sends(it, { vote: 'yes' }) || story.state(it) === 'prepared');
 }
 
 function unhelpfulAnswer(story: Story, node: NodeId, other: NodeId): string | undefined {
-  const handlers = story.isOwn(other) ? story.sinceBoot(other) : [];
+  const handlers = story.isOwn(other) ? story.run.lastBoot(other) : [];
   const asked = handlers.find(
     (it) => it.from === node && story.receives(it, { type: 'inquire' }) && !it.event.cut && mustKnow(story, it),
   );
@@ -137,7 +142,7 @@ function unhelpfulAnswer(story: Story, node: NodeId, other: NodeId): string | un
   const answers = (outcome: string) => since.some((it) => story.sends(it, { outcome }, node));
   if (answers('commit') || answers('abort')) return undefined;
   const isCoordinator = other === story.coordinator;
-  const owed = handlers.some((it) => it.n <= asked.n && story.outputs(it))
+  const owed = handlers.some((it) => it.n <= asked.n && story.reports(it))
     ? 'It knows the outcome.'
     : isCoordinator
       ? 'After a restart, it must answer "commit" if its log has one, and otherwise "abort".'
@@ -148,7 +153,7 @@ function unhelpfulAnswer(story: Story, node: NodeId, other: NodeId): string | un
 
 /** `whom`: the processes that it should ask. */
 function doesNotAsk(story: Story, node: NodeId, whom: readonly NodeId[]): string | undefined {
-  const handlers = story.isOwn(node) ? story.sinceBoot(node) : [];
+  const handlers = story.isOwn(node) ? story.run.lastBoot(node) : [];
   const start = handlers.find((it) => story.state(it) === 'prepared');
   if (start === undefined) return undefined;
   const inquiries = handlers.filter((it) => story.sends(it, { type: 'inquire' }));
@@ -172,13 +177,13 @@ function doesNotAsk(story: Story, node: NodeId, whom: readonly NodeId[]): string
 
 function participantWaits(story: Story, node: NodeId): string | undefined {
   const { coordinator, writers, begin } = story;
-  if (story.sinceBoot(node).some((it) => story.outputs(it))) return undefined;
+  if (story.run.lastBoot(node).some((it) => story.reports(it))) return undefined;
   const others = [coordinator, ...writers].filter((it) => it !== node && story.isUp(it));
-  const isSameBoot = story.isUp(coordinator) && story.at(coordinator).at(-1)?.boot === begin.boot;
-  const decision = story.at(coordinator).find((it) => story.outputs(it));
+  const isSameBoot = story.isUp(coordinator) && story.run.handlersOf(coordinator).at(-1)?.boot === begin.boot;
+  const decision = story.run.handlersOf(coordinator).find((it) => story.reports(it));
   if (isSameBoot && decision === undefined) return coordinatorWaits(story);
   const isOwed = story.votes(decision?.n).some((it) => it.from === node && story.receives(it, { vote: 'yes' }));
-  const isTold = story.at(coordinator).some((it) => story.sends(it, { type: 'decision' }, node));
+  const isTold = story.run.handlersOf(coordinator).some((it) => story.sends(it, { type: 'decision' }, node));
   if (isSameBoot && isOwed && !isTold && story.isOwn(coordinator))
     return `${coordinator} decides in #${decision?.n}, but sends ${node} no decision.`;
   // In part B, nobody needs to ask the other writers, and they need not answer.
@@ -190,15 +195,15 @@ function participantWaits(story: Story, node: NodeId): string | undefined {
   );
 }
 
-export const whyUndecided: Finder = (story) => {
+export const whyUndecided = withStory((story) => {
   const [node] = story.run.wait?.nodes ?? [];
   if (node === undefined) return undefined;
   return node === story.coordinator ? coordinatorWaits(story) : participantWaits(story, node);
-};
+});
 
 /** For a wait that an inquiry would have ended. */
-export const notAsked: Finder = (story) => {
+export const notAsked = withStory((story) => {
   const [node] = story.run.wait?.nodes ?? [];
-  const whom = /has not asked (\w+)/.exec(story.run.because)?.[1];
-  return node === undefined || whom === undefined ? undefined : doesNotAsk(story, node, [whom]);
-};
+  const { pattern, to = [] } = story.run.violation.absent ?? {};
+  return node !== undefined && Object(pattern).type === 'inquire' ? doesNotAsk(story, node, to) : undefined;
+});

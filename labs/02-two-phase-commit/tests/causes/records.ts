@@ -1,17 +1,17 @@
+/** The finding for a message that is sent before its record is durable. */
 import { recordOf } from '../rules/ledger.ts';
-import type { Finder, Handler, Story } from './run.ts';
+import { type Handler, type Story, withStory } from './run.ts';
 
 export const recordsOf = ({ tx }: Story, handlers: readonly Handler[]) =>
   handlers.flatMap(({ n, writes }) => writes.filter(({ op }) => recordOf(op) === tx).map((it) => ({ ...it, n })));
 
 /** `count`: how many records of the transaction the node needs. */
-export const recordNotDurable =
-  (count: number): Finder =>
-  (story) => {
+export const recordNotDurable = (count: number) =>
+  withStory((story) => {
     const { second: tells } = story.run;
     if (tells === undefined) return undefined;
     const { n, node } = tells;
-    const handlers = story.at(node);
+    const handlers = story.run.handlersOf(node);
     const records = recordsOf(story, handlers);
     const last = records.at(-1);
     if (last?.op.kind !== 'append' || records.length < count)
@@ -27,4 +27,4 @@ export const recordNotDurable =
     const said = effects.findIndex(({ kind }) => kind === 'send' || kind === 'output');
     const isLate = effects.slice(said).some((it) => it.kind === 'write' && it.op === last.op);
     return isLate ? `In #${n}, ${node} appends the record too late. It must come first.` : undefined;
-  };
+  });

@@ -1,12 +1,13 @@
-/** For the likely causes of parts B and C: what a run says about the transaction that its violation names. */
-import { type FailingRun, firstOf, mentions, type NodeId, own, type RanHandler, showName, typed } from '#course';
+/** The types of a failing run, and what one says about a transaction of parts B and C. */
+import { type FailingRun, firstOf, type NodeId, own, type RanHandler, showName } from '#course';
 import type { CommitMessage, Outcome } from '../../messages.ts';
-import type { CommitTypes } from '../protocol.ts';
-import { done, type Tx, type Work, writersOf } from '../rules/ledger.ts';
+import type { CommitTypes, StableTypes } from '../protocol.ts';
+import { done, type Tx, transactionOf, type Work, writersOf } from '../rules/ledger.ts';
 
 export type Run = FailingRun<CommitTypes>;
 export type Handler = RanHandler<CommitTypes>;
-export type Finder = (story: Story) => string | undefined;
+export type StableRun = FailingRun<StableTypes>;
+export type StableHandler = RanHandler<StableTypes>;
 
 /** A message has fields that depend on its type. */
 type Pattern = { readonly type?: CommitMessage['type']; readonly vote?: string; readonly outcome?: string };
@@ -34,23 +35,13 @@ export class Story {
     this.delay = run.nodes[0]?.options.delay ?? 0;
   }
 
-  at(node: NodeId): Handler[] {
-    return this.run.handlers.filter((it) => it.node === node);
-  }
-
-  /** The handlers of the node's last boot. */
-  sinceBoot(node: NodeId): Handler[] {
-    const all = this.at(node);
-    return all.filter(({ boot }) => boot === all.at(-1)?.boot);
-  }
-
   /** The nodes that the test plays are correct, and must not be blamed. */
   isOwn(node: NodeId): boolean {
-    return this.run.nodes.some((it) => it.node === node && !it.role.startsWith('played'));
+    return this.run.viewOf(node)?.role.startsWith('played') === false;
   }
 
   isUp(node: NodeId): boolean {
-    return this.run.nodes.some((it) => it.node === node && it.isUp);
+    return this.run.viewOf(node)?.isUp ?? false;
   }
 
   receives({ message }: Handler, pattern: Pattern): boolean {
@@ -61,13 +52,14 @@ export class Story {
     return sends.some((it) => (to ?? it.to) === it.to && this.fits(it.message, pattern));
   }
 
-  outputs({ outputs }: Handler, outcome?: Outcome): boolean {
+  /** In an output. */
+  reports({ outputs }: Handler, outcome?: Outcome): boolean {
     return outputs.some((it) => it.tx === this.tx && (outcome ?? it.outcome) === it.outcome);
   }
 
   /** In a message or an output. */
   says(handler: Handler, outcome: Outcome): boolean {
-    return this.outputs(handler, outcome) || this.sends(handler, { outcome });
+    return this.reports(handler, outcome) || this.sends(handler, { outcome });
   }
 
   /** What the status says after the handler. One that a crash interrupts reports no status. */
@@ -77,7 +69,7 @@ export class Story {
 
   /** The handlers in which the coordinator receives a vote, up to event `until`. */
   votes(until = Infinity): Handler[] {
-    return this.at(this.coordinator).filter((it) => it.n <= until && this.receives(it, { type: 'vote' }));
+    return this.run.handlersOf(this.coordinator).filter((it) => it.n <= until && this.receives(it, { type: 'vote' }));
   }
 
   /** The participants that sent none of these votes. */
@@ -96,9 +88,9 @@ export class Story {
         : this.state(it) === done(known) || this.says(it, known);
     const drops = (it: Handler) =>
       it !== later && !it.event.cut && own(it.before?.tx, this.tx) !== undefined && this.state(it) === undefined;
-    const since = this.at(later.node).filter(({ n }) => n > earlier.n && n <= later.n);
+    const since = this.run.handlersOf(later.node).filter(({ n }) => n > earlier.n && n <= later.n);
     const lastSign = since.findLastIndex((it) => it !== later && knows(it));
-    return since.slice(lastSign + 1).find((it) => it.event.cause.kind === 'start' || drops(it));
+    return since.slice(lastSign + 1).find((it) => it.isBoot || drops(it));
   }
 
   private fits(message: CommitMessage, pattern: Pattern): boolean {
@@ -106,24 +98,20 @@ export class Story {
   }
 }
 
-/** The stories of the transactions that the violation names, in the order in which it last names them. */
-export function storiesOf(run: Run): Story[] {
-  // Some tests have a transaction called `last`.
-  const sentence = run.because.replaceAll('the last', '');
-  return run.handlers
-    .flatMap((it) => (it.request?.type === 'begin' ? new Story(run, it, it.request) : []))
-    .filter(({ name }) => mentions(sentence, name))
-    .sort((a, b) => sentence.lastIndexOf(a.name) - sentence.lastIndexOf(b.name));
+/** Undefined if the transaction has not begun in this run. */
+export function storyOf(run: Run, tx: Tx | undefined): Story | undefined {
+  return firstOf(run.handlers, (it) =>
+    it.request?.type === 'begin' && it.request.tx === tx ? new Story(run, it, it.request) : undefined,
+  );
 }
 
-/** A cause that reports the first of these findings about the transaction that the violation names last. */
-export const finding = (...finders: readonly Finder[]) =>
-  typed<CommitTypes>().cause({
-    text(run) {
-      const story = storiesOf(run).at(-1);
-      return story && firstOf(finders, (find) => find(story));
-    },
-  });
+/** For a finder that examines the transaction that the violation is about. */
+export const withStory =
+  (find: (story: Story) => string | undefined) =>
+  (run: Run): string | undefined => {
+    const story = storyOf(run, transactionOf(run.violation));
+    return story && find(story);
+  };
 
 /** In ms. */
 export const timeBetween = (earlier: Handler, later: Handler): number =>

@@ -1,21 +1,10 @@
 /** The likely causes of part A. A run shows every put, but only those gets that looked bad. */
-import { type FailingRun, type RanHandler, showValue, typed } from '#course';
-import type { StableTypes } from '../protocol.ts';
+import { showValue } from '#course';
+import type { PageState } from '../rules/pages.ts';
+import type { StableHandler as Handler, StableRun as Run } from './run.ts';
 import { fateOfTimer } from './timers.ts';
 
-type Run = FailingRun<StableTypes>;
-type Handler = RanHandler<StableTypes>;
-
 const copies = [0, 1] as const;
-
-/** A cause that examines the page that the violation names. */
-const finding = (find: (run: Run, page: number) => string | undefined) =>
-  typed<StableTypes>().cause({
-    text(run) {
-      const page = /page (\d+)(?!.*page \d)/i.exec(run.because)?.[1];
-      return page === undefined ? undefined : find(run, Number(page));
-    },
-  });
 
 const effectsOn = (handler: Handler | undefined, page: number) =>
   (handler?.event.effects ?? [])
@@ -28,7 +17,7 @@ const badGetsOf = (handler: Handler | undefined, page: number, copy: number) =>
     .filter((it) => it.kind === 'get')
     .filter((it) => it.copy === copy);
 
-const isBad = ({ because }: Run, copy: number): boolean => because.includes(`copy ${copy} is bad`);
+const badCopiesOf = (state: PageState) => copies.filter((copy) => state.copies[copy]?.bad);
 const isSame = (a: unknown, b: unknown): boolean => JSON.stringify(a ?? null) === JSON.stringify(b ?? null);
 
 /** `puts`: attempts to write one copy, of which the last has failed. */
@@ -42,19 +31,25 @@ function givesUp({ nodes: [node] }: Run, { n }: Handler, puts: ReturnType<typeof
   );
 }
 
-/** The handler leaves a copy without the data that it tried to put there. */
-function failedPut(run: Run, handler: Handler | undefined, page: number): string | undefined {
+/** The handler leaves a copy without the data that it tried to put there. `bad`: the copies known to be bad. */
+function failedPut(
+  run: Run,
+  handler: Handler | undefined,
+  page: number,
+  bad: readonly number[] = [],
+): string | undefined {
   if (handler === undefined || handler.event.cut) return undefined;
   for (const copy of copies) {
     const puts = putsOf(handler, page).filter((it) => it.copy === copy);
-    const isWrong = isBad(run, copy) || !isSame(run.nodes[0]?.pages.get(page)?.[copy], puts.at(-1)?.data);
+    const isWrong = bad.includes(copy) || !isSame(run.nodes[0]?.pages.get(page)?.[copy], puts.at(-1)?.data);
     const text = isWrong ? givesUp(run, handler, puts) : undefined;
     if (text !== undefined) return text;
   }
   return undefined;
 }
 
-export const unfinishedPut = finding((run, page) => {
+export function unfinishedPut(run: Run, state: PageState): string | undefined {
+  const { page } = state;
   const { second: put } = run;
   if (put === undefined) return undefined;
   const { effects } = put.event;
@@ -64,23 +59,23 @@ export const unfinishedPut = finding((run, page) => {
   const skipped = copies.filter((copy) => !putsOf(put, page).some((it) => it.copy === copy));
   const which = skipped.length === 2 ? 'either copy' : `copy ${skipped[0]}`;
   const unwritten = skipped.length > 0 ? `In #${put.n}, ${put.node} does not write ${which}.` : undefined;
-  return failedPut(run, put, page) ?? unwritten;
-});
+  return failedPut(run, put, page, badCopiesOf(state)) ?? unwritten;
+}
 
-export const movesOnTooSoon = finding((run, page) => {
-  const failed = Number(/its put of copy (\d)/.exec(run.because)?.[1]);
+export function movesOnTooSoon(run: Run, { page, failed }: { page: number; failed: number }): string | undefined {
   const puts = putsOf(run.first, page);
   const start = puts.findIndex(({ copy }) => copy === failed);
   const end = puts.findIndex(({ copy }, i) => i > start && copy !== failed);
   const text = run.first && givesUp(run, run.first, puts.slice(start, end < 0 ? undefined : end));
   return text && `${text} Only then may the other copy be written.`;
-});
+}
 
-export const falselyLost = finding((run, page) => {
+export function falselyLost(run: Run, state: PageState): string | undefined {
+  const { page } = state;
   const { second: answer, nodes } = run;
   if (!answer?.outputs.some(({ type }) => type === 'lost' || type === 'clean')) return undefined;
   const { n, node } = answer;
-  const good = copies.filter((copy) => !isBad(run, copy));
+  const good = copies.filter((copy) => !badCopiesOf(state).includes(copy));
   if (good.length === 0)
     return 'Both copies are bad. Look at why the first to go bad was not repaired before the other followed.';
   const most = nodes[0]?.options.softReads ?? 0;
@@ -97,9 +92,9 @@ export const falselyLost = finding((run, page) => {
   if (unread.length === 0) return undefined;
   const which = unread.length === 2 ? `page ${page}` : `copy ${unread[0]}`;
   return `In #${n}, ${node} does not read ${which}, or does not use what it reads. (Only failed gets are drawn.)`;
-});
+}
 
-export const wrongValue = finding((run, page) => {
+export function wrongValue(run: Run, { page }: { page: number }): string | undefined {
   const { handlers, second: get, nodes } = run;
   if (get === undefined) return undefined;
   if (copies.every((copy) => badGetsOf(get, page, copy).some(({ soft }) => !soft)))
@@ -120,14 +115,15 @@ export const wrongValue = finding((run, page) => {
   if (since.filter(isPut).length === 1 && nodes[0]?.pages.get(page)?.every((it) => it === data))
     return `The put in #${put.n} wrote its data to both copies, so look at how the get in #${get.n} finds its answer.`;
   return failedPut(run, put, page);
-});
+}
 
 /** Why none of these handlers, which should have cleaned up, has repaired the page. `which` names them. */
-function unrepaired(run: Run, page: number, cleanups: readonly Handler[], which: string): string | undefined {
+function unrepaired(run: Run, state: PageState, cleanups: readonly Handler[], which: string): string | undefined {
+  const { page } = state;
   const writer = cleanups.findLast((it) => putsOf(it, page).length > 0);
-  if (writer !== undefined) return failedPut(run, writer, page);
+  if (writer !== undefined) return failedPut(run, writer, page, badCopiesOf(state));
   const node = run.nodes[0]?.node;
-  const bad = copies.find((copy) => isBad(run, copy));
+  const [bad] = badCopiesOf(state);
   if (bad === undefined) return `Both copies are good, but they differ, and ${node} writes neither of them ${which}.`;
   const reader = cleanups.find((it) => badGetsOf(it, page, bad).length > 0);
   return reader === undefined
@@ -135,30 +131,29 @@ function unrepaired(run: Run, page: number, cleanups: readonly Handler[], which:
     : `In #${reader.n}, ${node} finds that copy ${bad} is bad, but does not write it.`;
 }
 
-export const notCleaned = finding((run, page) => {
+export function notCleaned(run: Run, state: PageState): string | undefined {
   const { first: boot, second: answer } = run;
   if (boot === undefined || answer === undefined) return undefined;
-  if (answer.request?.type === 'cleanup') return unrepaired(run, page, [answer], `in #${answer.n}`);
+  if (answer.request?.type === 'cleanup') return unrepaired(run, state, [answer], `in #${answer.n}`);
   // A program may clean up a page when it is first requested.
-  const cleanups = putsOf(answer, page).length > 0 ? [answer] : [boot];
-  return unrepaired(run, page, cleanups, `when it starts in #${boot.n}`);
-});
+  const cleanups = putsOf(answer, state.page).length > 0 ? [answer] : [boot];
+  return unrepaired(run, state, cleanups, `when it starts in #${boot.n}`);
+}
 
-export const notCleanedInTime = finding((run, page) => {
+export function notCleanedInTime(run: Run, state: PageState): string | undefined {
   const { handlers, wait, nodes } = run;
   const fired = handlers.filter(({ n, timer }) => timer !== undefined && n > (wait?.since ?? 0));
-  if (fired[0] !== undefined) return unrepaired(run, page, fired, `on any timer, although one fires in #${fired[0].n}`);
+  if (fired[0] !== undefined)
+    return unrepaired(run, state, fired, `on any timer, although one fires in #${fired[0].n}`);
   const last = handlers.findLast((it) => it.timer !== undefined || it.request === undefined);
   if (last === undefined) return undefined;
   const setter = last.timersSet.length > 0 ? last : handlers.find((it) => it.n > last.n && it.timersSet.length > 0);
   return fateOfTimer(run, setter ?? last, nodes[0]?.options.cleanupEvery ?? 0) || undefined;
-});
+}
 
-export const silentAboutLoss = typed<StableTypes>().cause({
-  text({ first: get }) {
-    if (get?.request?.type !== 'get' || get.outputs.length > 0) return undefined;
-    const { page } = get.request;
-    const isLost = copies.every((copy) => badGetsOf(get, page, copy).some(({ soft }) => !soft));
-    return isLost ? `Both copies are bad in #${get.n}. That needs an answer too: \`lost\`.` : undefined;
-  },
-});
+export function silentAboutLoss({ first: get }: Run): string | undefined {
+  if (get?.request?.type !== 'get' || get.outputs.length > 0) return undefined;
+  const { page } = get.request;
+  const isLost = copies.every((copy) => badGetsOf(get, page, copy).some(({ soft }) => !soft));
+  return isLost ? `Both copies are bad in #${get.n}. That needs an answer too: \`lost\`.` : undefined;
+}

@@ -1,7 +1,7 @@
 /** AC1 to AC3 (Bernstein, Hadzilacos & Goodman 1987, §7.3): which decisions are correct. */
 
-import { entry, type NodeId, own, type Ref, showName, typed, Violation } from '#course';
-import type { Outcome } from '../../messages.ts';
+import { causeOf, entry, type NodeId, own, type Ref, showName, typed, Violation, violationKind } from '#course';
+import type { Outcome, Vote } from '../../messages.ts';
 import {
   asksReader,
   commitsTooSoon,
@@ -11,9 +11,19 @@ import {
   forgetsAcknowledged,
   votesAfterRefusing,
 } from '../causes/atomic-commit.ts';
-import { finding } from '../causes/run.ts';
 import type { CommitTypes } from '../protocol.ts';
-import { type ByNode, type ByTx, commitIn, done, newsIn, type Tx, type Work } from './ledger.ts';
+import {
+  type AboutTx,
+  type ByNode,
+  type ByTx,
+  commitIn,
+  coordinatorIn,
+  done,
+  newsIn,
+  ownNodesIn,
+  type Tx,
+  type Work,
+} from './ledger.ts';
 
 const { property } = typed<CommitTypes>();
 
@@ -22,7 +32,21 @@ const book = 'Bernstein, Hadzilacos & Goodman 1987, §7.3';
 interface Agreement {
   /** The first decision of each transaction. */
   readonly first: ByTx<{ readonly node: NodeId; readonly outcome: Outcome; readonly ref: Ref }>;
+  readonly coordinator: NodeId;
+  /** The nodes that the test does not play. */
+  readonly ownNodes: readonly NodeId[];
   exercised: boolean;
+}
+
+const disagrees = violationKind(
+  ({ node, tx, outcome, first }: AboutTx & { outcome: Outcome; first: { node: NodeId; outcome: Outcome } }) =>
+    `${first.node} has ${done(first.outcome)} ${showName(tx)}, but ${node} has ${done(outcome)} it.`,
+);
+
+/** The two that disagree, and the coordinator. If the test plays them all, one of the student's nodes misled them. */
+function blamed({ coordinator, ownNodes }: Agreement, first: NodeId, second: NodeId): readonly NodeId[] {
+  const suspects = ownNodes.filter((node) => node === coordinator || node === first || node === second);
+  return suspects.length > 0 ? suspects : ownNodes;
 }
 
 /** Decisions of crashed processes count too, because what they told the application cannot be taken back. */
@@ -32,14 +56,17 @@ export const ac1Agreement = property<Agreement>({
   isGuarantee: true,
   rule: 'All processes that reach a decision reach the same one.',
   source: `${book}, AC1`,
-  cause: [
-    finding(votesAfterRefusing, decidesAlone, asksReader, forgetsAcknowledged, coordinatorSaysBoth, decidesAgain),
-  ],
+  cause: [votesAfterRefusing, decidesAlone, asksReader, forgetsAcknowledged, coordinatorSaysBoth, decidesAgain],
   lecture: 'atomic-commitment',
   kind: 'always',
   goal: 'a transaction is decided at one process and then at another',
   exercised: ({ exercised }) => exercised,
-  initial: () => ({ first: {}, exercised: false }),
+  initial: (context) => ({
+    first: {},
+    coordinator: coordinatorIn(context),
+    ownNodes: ownNodesIn(context),
+    exercised: false,
+  }),
   on: {
     output(state, fact) {
       const { node, ref } = fact;
@@ -48,17 +75,31 @@ export const ac1Agreement = property<Agreement>({
       if (first.node === node) return state;
       state.exercised = true;
       if (first.outcome === outcome) return state;
-      const because = `${first.node} has ${done(first.outcome)} ${showName(tx)}, but ${node} has ${done(outcome)} it.`;
-      return new Violation({ facts: [first.ref, ref] }, because);
+      return new Violation(
+        {
+          facts: [first.ref, ref],
+          subject: { kind: 'output', path: ['outcome'], expected: { is: first.outcome } },
+          nodes: blamed(state, first.node, node),
+        },
+        disagrees({ node, tx, outcome, first }),
+      );
     },
   },
 });
+
+/** The other words of a status, prepared and collecting, are not decisions. */
+const isDecision = (word: string): boolean => word === 'committed' || word === 'aborted';
 
 interface Reversal {
   /** The decision that each node has reported. `sure`: it is a commit, reported since the node's last crash. */
   readonly decided: ByNode<{ readonly word: string; readonly ref: Ref; sure: boolean }>;
   exercised: boolean;
 }
+
+const reverses = violationKind(({ node, tx, word, before }: AboutTx & { word: string; before: string }) => {
+  const excuse = isDecision(word) ? '' : '; no crash could have made it forget that';
+  return `${node} says that ${showName(tx)} is ${word}, after reporting it as ${before}${excuse}.`;
+});
 
 /**
  * Forgetting is not a reversal: a node that lost a lazy record in a crash may ask again, and one that prepares an
@@ -70,7 +111,7 @@ export const ac2NoReversal = property<Reversal>({
   isGuarantee: true,
   rule: 'A process never reverses its decision, whether in its outputs or in its status.',
   source: `${book}, AC2`,
-  cause: [finding(decidesAgain)],
+  cause: [decidesAgain],
   lecture: 'atomic-commitment',
   kind: 'always',
   goal: 'a process decides a transaction',
@@ -83,11 +124,11 @@ export const ac2NoReversal = property<Reversal>({
     },
     output(state, fact) {
       const { tx, outcome } = fact.value;
-      return reported(state, fact.node, tx, done(outcome), fact.ref);
+      return reported(state, fact, 'output', tx, done(outcome));
     },
     status(state, fact) {
       for (const [tx, word] of newsIn(fact)) {
-        const next = reported(state, fact.node, tx, word, fact.ref);
+        const next = reported(state, fact, 'status', tx, word);
         if (next instanceof Violation) return next;
       }
       return state;
@@ -95,14 +136,22 @@ export const ac2NoReversal = property<Reversal>({
   },
 });
 
-/** `word` is committed or aborted, or else prepared or collecting, which are not decisions. */
-function reported(state: Reversal, node: NodeId, tx: Tx, word: string, ref: Ref): Reversal | Violation {
+/** `kind`: where the node says that the transaction is `word`. */
+function reported(
+  state: Reversal,
+  { node, ref }: { readonly node: NodeId; readonly ref: Ref },
+  kind: 'output' | 'status',
+  tx: Tx,
+  word: string,
+): Reversal | Violation {
   const before = own(state.decided[node], tx);
-  const decides = word === 'committed' || word === 'aborted';
+  const decides = isDecision(word);
   if (before !== undefined && before.word !== word && (decides || before.sure)) {
-    const because = `${node} says that ${showName(tx)} is ${word}, after reporting it as ${before.word}`;
-    const excuse = decides ? '' : '; no crash could have made it forget that';
-    return new Violation({ facts: [before.ref, ref] }, `${because}${excuse}.`);
+    const subject =
+      kind === 'status'
+        ? { kind, path: ['tx', tx], expected: { is: before.word } }
+        : { kind, path: ['outcome'], expected: { is: before.word === 'committed' ? 'commit' : 'abort' } };
+    return new Violation({ facts: [before.ref, ref], subject }, reverses({ node, tx, word, before: before.word }));
   }
   if (!decides) return state;
   state.exercised = true;
@@ -121,6 +170,11 @@ interface AllYes {
   exercised: boolean;
 }
 
+const votesDespiteRefusal = violationKind(
+  ({ node, tx, vote }: AboutTx & { vote: Vote }) =>
+    `${node} votes ${vote} on ${showName(tx)}, which it was told to refuse.`,
+);
+
 export const ac3AllVotedYes = property<AllYes>({
   id: 'ac3-all-voted-yes',
   class: 'safety',
@@ -130,8 +184,9 @@ export const ac3AllVotedYes = property<AllYes>({
     'A participant that is told to refuse before it has voted votes no.',
   source: `${book}, AC3`,
   cause: [
-    { saying: ['told to refuse'], text: 'The refusal is not remembered, or is not checked before the vote.' },
-    finding(decidesAlone, commitsTooSoon),
+    causeOf(votesDespiteRefusal, 'The refusal is not remembered, or is not checked before the vote.'),
+    decidesAlone,
+    commitsTooSoon,
   ],
   lecture: 'atomic-commitment',
   kind: 'always',
@@ -162,8 +217,8 @@ export const ac3AllVotedYes = property<AllYes>({
       const refused = own(state.refused[node], tx);
       if (refused !== undefined && !own(state.voted, tx)?.[node])
         return new Violation(
-          { facts: [refused, ref] },
-          `${node} votes ${vote} on ${showName(tx)}, which it was told to refuse.`,
+          { facts: [refused, ref], subject: { kind: 'send', path: ['vote'], expected: { is: 'no' } } },
+          votesDespiteRefusal({ node, tx, vote }),
         );
       entry(state.voted, tx, {})[node] = true;
       return state;

@@ -3,11 +3,25 @@
  * transaction committed there.
  */
 
-import { entry, type Facts, type Loose, listOf, type NodeId, own, type Ref, showName, typed, Violation } from '#course';
-import type { Balances, CommitMessage, Op } from '../../messages.ts';
+import {
+  causeOf,
+  entry,
+  type Facts,
+  type Loose,
+  listOf,
+  type NodeId,
+  own,
+  type Ref,
+  showName,
+  typed,
+  Violation,
+  violationKind,
+} from '#course';
+import type { Balances, CommitMessage, Op, Vote } from '../../messages.ts';
 import { wrongBalance } from '../causes/bank.ts';
 import type { CommitTypes } from '../protocol.ts';
 import {
+  type AboutAccount,
   type ByNode,
   type ByTx,
   coordinatorIn,
@@ -20,7 +34,7 @@ import {
   type Work,
 } from './ledger.ts';
 
-const { cause, property } = typed<CommitTypes>();
+const { property } = typed<CommitTypes>();
 
 interface Ledger {
   readonly work: ByTx<Work>;
@@ -37,6 +51,40 @@ interface Ledger {
   exercised: boolean;
 }
 
+const overdraws = violationKind(
+  ({ node, tx, account, vote, amount, balance }: AboutAccount & { vote: Vote; amount: number; balance: number }) =>
+    `${node} votes ${vote} on ${showName(tx)}, which adds ${amount} to ${showName(account)} ` +
+    `when its balance is ${balance}.`,
+);
+const votesWrongRead = violationKind(
+  ({ node, tx, account, value, due }: AboutAccount & { value: number; due: number | undefined }) =>
+    `${node} votes on ${showName(tx)} and reports ${value} for ${showName(account)}, ` +
+    `but the committed work and the earlier ops of ${showName(tx)} give ${due ?? 'no read of that account'}.`,
+);
+const inventsRead = violationKind(
+  ({ node, tx, account, value }: AboutAccount & { value: number }) =>
+    `${node} reports that ${showName(tx)} read ${value} in ${showName(account)}, but no vote reported that.`,
+);
+
+interface WrongBalance {
+  readonly account: string;
+  readonly balance: number;
+  readonly due: number | undefined;
+  readonly opening: number | undefined;
+  /** What committed transactions have added to the account. */
+  readonly added: readonly { readonly id: Tx; readonly amount: number }[];
+  /** Those that the status lists as prepared again. */
+  readonly undone: readonly Tx[];
+}
+
+const showsWrongBalance = violationKind(({ account, balance, due, opening, added, undone }: WrongBalance) => {
+  const parts = added.map(({ id, amount }) => `${amount} by ${showName(id)}`).join(', ');
+  const work = parts === '' ? 'no change to it has been committed since' : `the work committed here is ${parts}`;
+  const except =
+    undone.length === 0 ? '' : `, apart from ${listOf(undone.map(showName))}, which the status lists as prepared`;
+  return `The balance of ${showName(account)} is ${balance}, not ${due}: it started at ${opening}, and ${work}${except}.`;
+});
+
 export const trueBalances = property<Ledger>({
   id: 'true-balances',
   class: 'safety',
@@ -46,19 +94,13 @@ export const trueBalances = property<Ledger>({
     'committed there, and is never below 0.',
   source: 'Lampson & Sturgis 1979, §7: intentions are carried out when the transaction is committed, all of them, once',
   cause: [
-    {
-      saying: ['when its balance is'],
-      text: 'Each add must be checked against the balance that the earlier ops of the transaction leave.',
-    },
-    {
-      saying: ['and reports'],
-      text: 'A read must see the balance at its own place among the ops: after the earlier ones, before the later.',
-    },
-    {
-      saying: ['no vote reported'],
-      text: 'The coordinator must pass on the reads from the votes on this transaction, unchanged.',
-    },
-    cause({ text: wrongBalance }),
+    causeOf(overdraws, 'Each add must be checked against the balance that the earlier ops of the transaction leave.'),
+    causeOf(
+      votesWrongRead,
+      'A read must see the balance at its own place among the ops: after the earlier ones, before the later.',
+    ),
+    causeOf(inventsRead, 'The coordinator must pass on the reads from the votes on this transaction, unchanged.'),
+    causeOf(showsWrongBalance, wrongBalance),
   ],
   lecture: 'intentions-and-locks',
   kind: 'always',
@@ -81,18 +123,17 @@ export const trueBalances = property<Ledger>({
       return message.type === 'vote' ? voted(state, fact.node, message, fact.ref) : state;
     },
     output(state, fact) {
-      const { node, value, ref } = fact;
-      const { tx, outcome } = value;
+      const { node, ref } = fact;
+      const { tx, outcome, read }: Loose<CommitTypes['output']> = fact.value;
       if (outcome === 'commit') commit(state, node, tx, ref);
       if (node !== state.coordinator) return state;
-      const { read }: Loose<CommitTypes['output']> = value;
-      const reads = read ?? {};
-      for (const [account, found] of Object.entries(reads)) {
-        if (!own(own(state.voted, tx), account)?.includes(found))
-          return new Violation(
-            { facts: [ref] },
-            `${node} reports that ${showName(tx)} read ${found} in ${showName(account)}, but no vote reported that.`,
-          );
+      for (const [account, value] of Object.entries(read ?? {})) {
+        const oneOf = own(own(state.voted, tx), account);
+        if (oneOf?.includes(value)) continue;
+        return new Violation(
+          { facts: [ref], subject: { kind: 'output', path: ['read', account], ...(oneOf && { expected: { oneOf } }) } },
+          inventsRead({ node, tx, account, value }),
+        );
       }
       return state;
     },
@@ -133,15 +174,14 @@ function shown(state: Ledger, fact: Facts<CommitTypes>['status']): Ledger | Viol
         op.type === 'add' && op.account === account && op.amount !== 0 ? [{ id, amount: op.amount }] : [],
       );
     const added = here().flatMap(addedBy);
-    const parts = added.map(({ id, amount }) => `${amount} by ${showName(id)}`).join(', ');
     const undone = Object.keys(committed).filter((id) => own(tx, id) === 'prepared' && addedBy(id).length > 0);
-    const work = parts === '' ? 'no change to it has been committed since' : `the work committed here is ${parts}`;
-    const except =
-      undone.length === 0 ? '' : `, apart from ${listOf(undone.map(showName))}, which the status lists as prepared`;
-    const because =
-      `The balance of ${showName(account)} is ${balance}, not ${sum}: ` +
-      `it started at ${own(opening, account)}, and ${work}${except}.`;
-    return new Violation({ facts: [own(committed, added.at(-1)?.id ?? '') ?? ref, ref] }, because);
+    return new Violation(
+      {
+        facts: [own(committed, added.at(-1)?.id ?? '') ?? ref, ref],
+        subject: { kind: 'status', path: ['balances', account], expected: { is: sum } },
+      },
+      showsWrongBalance({ account, balance, due: sum, opening: own(opening, account), added, undone }),
+    );
   }
   state.balances[node] = expected;
   return state;
@@ -157,21 +197,23 @@ function voted(state: Ledger, node: NodeId, { tx, vote, read }: VoteMessage, ref
     if (op.type === 'read') now.set(op.account, balance);
     else balances[op.account] = balance + op.amount;
     if (vote === 'no' || op.type === 'read' || balance + op.amount >= 0) continue;
-    const because =
-      `${node} votes ${vote} on ${showName(tx)}, which adds ${op.amount} to ${showName(op.account)} ` +
-      `when its balance is ${balance}.`;
-    return new Violation({ facts: [ref] }, because);
+    return new Violation(
+      { facts: [ref], subject: { kind: 'send', path: ['vote'], expected: { is: 'no' } } },
+      overdraws({ node, tx, account: op.account, vote, amount: op.amount, balance }),
+    );
   }
   for (const [account, value] of Object.entries(read)) {
     const values = entry(entry(state.voted, tx, {}), account, []);
     if (values.includes(value)) continue;
-    if (value !== now.get(account) && !isPlayed(node)) {
-      const because =
-        `${node} votes on ${showName(tx)} and reports ${value} for ${showName(account)}, ` +
-        'but the committed work and the earlier ops of ' +
-        `${showName(tx)} give ${now.get(account) ?? 'no read of that account'}.`;
-      return new Violation({ facts: [ref] }, because);
-    }
+    const due = now.get(account);
+    if (value !== due && !isPlayed(node))
+      return new Violation(
+        {
+          facts: [ref],
+          subject: { kind: 'send', path: ['read', account], ...(due !== undefined && { expected: { is: due } }) },
+        },
+        votesWrongRead({ node, tx, account, value, due }),
+      );
     values.push(value);
   }
   return state;
@@ -217,6 +259,11 @@ export const moneyConserved = property<Money>({
     const now = sumOf(balances);
     const then = sumOf(opening);
     if (now === then) return undefined;
-    return new Violation({ facts: [changed] }, `The bank now has ${now} in total, but it started with ${then}.`);
+    // The last change need not be the wrong one.
+    const nodes = Object.keys(opening).filter((node) => Object.keys(opening[node] ?? {}).length > 0);
+    return new Violation(
+      { facts: [changed], subject: { kind: 'status', path: ['balances'] }, nodes },
+      `The bank now has ${now} in total, but it started with ${then}.`,
+    );
   },
 });

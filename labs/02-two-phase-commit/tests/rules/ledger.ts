@@ -1,5 +1,14 @@
 /** Helpers shared by rules and worlds, for reading the nodes' options, messages and statuses. */
-import { entry, type Facts, type NodeId, optionsAt, own, type PropertyContext, type Ref } from '#course';
+import {
+  type DetailedViolation,
+  entry,
+  type Facts,
+  type NodeId,
+  optionsAt,
+  own,
+  type PropertyContext,
+  type Ref,
+} from '#course';
 import type { Balances, CommitMessage, CommitOptions, CoordinatorRequest, Op, Outcome } from '../../messages.ts';
 import type { CommitTypes } from '../protocol.ts';
 
@@ -27,6 +36,9 @@ export const delayIn = (context: PropertyContext<CommitTypes>): number => 1000 *
 export const deltas = (count: number, delay: number): string => `${count}Δ (${Math.round(count * delay) / 1000} ms)`;
 export const coordinatorIn = (context: PropertyContext<CommitTypes>): NodeId =>
   optionsOf(context)[0]?.coordinator ?? '';
+/** The nodes that the test does not play. Only played ones have `PlayedOptions`. */
+export const ownNodesIn = (context: PropertyContext<CommitTypes>): NodeId[] =>
+  context.nodes.filter((node) => !('lockedAt' in optionsAt(context, node)));
 /** Each participant's initial balances. */
 export const openingIn = (context: PropertyContext<CommitTypes>): { [node: NodeId]: Balances } =>
   Object.fromEntries(optionsOf(context).map(({ accounts }, i) => [context.nodes[i] ?? '', { ...accounts }]));
@@ -53,6 +65,20 @@ export function recordOf(op: Facts['write']['op']): Tx | undefined {
   const { tx }: { tx?: unknown } = Object(op.value);
   return typeof tx === 'string' ? tx : undefined;
 }
+
+/** The details of a violation by a node that concerns a transaction. */
+export interface AboutTx {
+  readonly node: NodeId;
+  readonly tx: Tx;
+}
+
+export interface AboutAccount extends AboutTx {
+  readonly account: string;
+}
+
+/** The `tx` in a violation's details, or else in the message or output that is absent or should not have happened. */
+export const transactionOf = ({ details, absent, subject }: DetailedViolation): Tx | undefined =>
+  [details, absent?.pattern, subject?.value].map((it) => Object(it).tx).find((tx) => typeof tx === 'string');
 
 export const writersOf = (work: Work): NodeId[] =>
   Object.keys(work).filter((node) => work[node]?.some((op) => op.type === 'add'));
@@ -86,7 +112,7 @@ export interface YesVotes {
   readonly open: ByNode<Ref>;
 }
 
-/** The steps of a fold that keep `open` up to date. */
+/** The functions of a fold that keep `open` up to date. */
 export const yesVotes = {
   send<S extends YesVotes>(state: S, { node, message, ref }: Facts<CommitTypes>['send']): S {
     const isYes = message.type === 'vote' && message.vote === 'yes';

@@ -1,9 +1,11 @@
 /** A participant holds its locks until it knows the decision. */
 
-import { entry, type NodeId, own, showName, typed, Violation } from '#course';
+import { causeOf, entry, type NodeId, own, showName, typed, Violation, violationKind } from '#course';
+import type { Vote } from '../../messages.ts';
 import { lockIgnored } from '../causes/locks.ts';
 import type { CommitTypes } from '../protocol.ts';
 import {
+  type AboutTx,
   type ByNode,
   type ByTx,
   isPlayed,
@@ -15,7 +17,7 @@ import {
   yesVotes,
 } from './ledger.ts';
 
-const { cause, property } = typed<CommitTypes>();
+const { property } = typed<CommitTypes>();
 
 interface Locks extends YesVotes {
   readonly work: ByTx<Work>;
@@ -32,6 +34,12 @@ function conflictOf({ work }: Locks, node: NodeId, tx: Tx, other: Tx): string | 
   )?.account;
 }
 
+const votesOnLocked = violationKind(
+  ({ node, tx, vote, account, heldBy }: AboutTx & { vote: Vote; account: string; heldBy: Tx }) =>
+    `${node} votes ${vote} on ${showName(tx)}, which touches ${showName(account)}, ` +
+    `but ${showName(heldBy)} touches it too and is prepared here and undecided.`,
+);
+
 export const locksUntilDecided = property<Locks>({
   id: 'locks-until-decided',
   class: 'safety',
@@ -40,7 +48,7 @@ export const locksUntilDecided = property<Locks>({
     'Until it is decided, a prepared transaction locks every account that it touches. Any other transaction that ' +
     'touches one of them receives a no vote, except that two reads may share a lock.',
   source: 'Lampson & Sturgis 1979, §7: locks are held until the intentions are carried out',
-  cause: [cause({ text: lockIgnored })],
+  cause: [causeOf(votesOnLocked, lockIgnored)],
   lecture: 'intentions-and-locks',
   kind: 'always',
   goal: 'a participant has a prepared transaction and its locks',
@@ -63,10 +71,10 @@ export const locksUntilDecided = property<Locks>({
       for (const [other, since] of Object.entries(state.open[node] ?? {})) {
         const common = other === tx ? undefined : conflictOf(state, node, tx, other);
         if (common === undefined) continue;
-        const because =
-          `${node} votes ${vote} on ${showName(tx)}, which touches ${showName(common)}, ` +
-          `but ${showName(other)} touches it too and is prepared here and undecided.`;
-        return new Violation({ facts: [since, ref] }, because);
+        return new Violation(
+          { facts: [since, ref], subject: { kind: 'send', path: ['vote'], expected: { is: 'no' } } },
+          votesOnLocked({ node, tx, vote, account: common, heldBy: other }),
+        );
       }
       return yesVotes.send(state, fact);
     },

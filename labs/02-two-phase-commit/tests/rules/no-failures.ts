@@ -2,7 +2,6 @@
 
 import { entry, type Fold, type NodeId, Overdue, own, type Ref, showName, showValue, typed } from '#course';
 import { abortedNeedlessly, whyUndecided } from '../causes/progress.ts';
-import { finding } from '../causes/run.ts';
 import type { CommitTypes } from '../protocol.ts';
 import { type ByTx, coordinatorIn, delayIn, deltas, patience, settle, type Work, writersOf } from './ledger.ts';
 import { noLongWaits } from './waits.ts';
@@ -76,7 +75,8 @@ function tooSlow(state: NoFailures, isTooLong: (time: number) => boolean, words:
     const because =
       `Transaction ${showValue(tx)} began long after the last fault, on accounts that no other transaction needs, ` +
       `but ${slow.join(', ')} ${words}.`;
-    return new Overdue({ nodes: slow, must: `commit ${showName(tx)}`, since: ref }, because);
+    const absent = { kind: 'output', pattern: { tx, outcome: 'commit' } } as const;
+    return new Overdue({ nodes: slow, must: `commit ${showName(tx)}`, absent, since: ref }, because);
   }
   return undefined;
 }
@@ -86,7 +86,7 @@ export const ac4NoFailuresCommit = property<NoFailures>({
   class: 'liveness',
   rule: 'If there are no faults and no participant has a reason to vote no, the transaction is committed.',
   source: 'Bernstein, Hadzilacos & Goodman 1987, §7.3, AC4',
-  cause: [finding(abortedNeedlessly, whyUndecided)],
+  cause: [abortedNeedlessly, whyUndecided],
   lecture: 'atomic-commitment',
   kind: 'eventually',
   ...noFailures,

@@ -1,5 +1,5 @@
 /** The actual contents of the disks in part A, derived from the puts and from the faults of individual pages. */
-import { type Facts, type Json, type PropertyContext, sharedOptions, showValue } from '#course';
+import { type Facts, type Json, type NodeId, type PropertyContext, sharedOptions, showValue } from '#course';
 import type { StableTypes } from '../protocol.ts';
 
 interface Copy {
@@ -47,11 +47,25 @@ export const pagesOf = (pages: Pages): number[] => Object.keys(pages).map(Number
 export const dirtyPage = (pages: Pages): number | undefined =>
   pagesOf(pages).find((page) => !isClean(pages, page) && !isLost(pages, page));
 
+/** A page at the moment of a violation. */
+export interface PageState {
+  readonly page: number;
+  readonly copies: readonly Readonly<Copy>[];
+}
+
+/** The details of a violation by a node that concerns a page. */
+export interface AboutPage extends PageState {
+  readonly node: NodeId;
+}
+
+export const stateOfPage = (pages: Pages, page: number): PageState => ({
+  page,
+  copies: copiesOf(pages, page).map((copy) => ({ ...copy })),
+});
+
 /** `copy 0 holds "b" and copy 1 is bad`. */
-export const holding = (pages: Pages, page: number): string =>
-  copiesOf(pages, page)
-    .map(({ data, bad }, copy) => `copy ${copy} ${bad ? 'is bad' : `holds ${showValue(data)}`}`)
-    .join(' and ');
+export const holding = (copies: PageState['copies']): string =>
+  copies.map(({ data, bad }, copy) => `copy ${copy} ${bad ? 'is bad' : `holds ${showValue(data)}`}`).join(' and ');
 
 /** T_D in µs. The extra millisecond allows for programs that divide T_D and round. */
 export const repairTimeIn = (context: PropertyContext<StableTypes>): number =>

@@ -1,6 +1,7 @@
 /** AC5, and what participants may and may not do while the coordinator is down. */
 
 import {
+  causeOf,
   entry,
   type Facts,
   type NodeId,
@@ -12,13 +13,13 @@ import {
   showName,
   typed,
   Violation,
+  violationKind,
 } from '#course';
 import type { Outcome } from '../../messages.ts';
 import { decidesAlone } from '../causes/atomic-commit.ts';
 import { notAsked, whyUndecided } from '../causes/progress.ts';
-import { finding } from '../causes/run.ts';
 import type { CommitTypes } from '../protocol.ts';
-import { type ByTx, coordinatorIn, delayIn, done, newsIn, settle, type Work, writersOf } from './ledger.ts';
+import { type ByTx, coordinatorIn, delayIn, done, newsIn, settle, type Tx, type Work, writersOf } from './ledger.ts';
 
 const { property } = typed<CommitTypes>();
 
@@ -108,11 +109,12 @@ const inDoubt = ({ work, voted, decided, lost }: Doubts) =>
     return [{ tx, node, writers: writersOf(of), because }];
   });
 
-const undecided = ({ requests }: Doubts, node: NodeId, tx: string, because: string) =>
+const undecided = ({ requests, coordinator }: Doubts, node: NodeId, tx: string, because: string) =>
   new Overdue(
     {
       nodes: [node],
       must: `report the outcome of ${showName(tx)}`,
+      absent: { kind: 'output', pattern: { type: node === coordinator ? 'outcome' : 'decided', tx } },
       since: own(requests, tx) ?? 'start',
     },
     because,
@@ -126,7 +128,7 @@ export const ac5EverybodyDecides = property<Doubts>({
     'Long enough after the repair, every participant that voted yes has decided, and so has the coordinator if it ' +
     'has not crashed since the transaction began. The coordinator reports a commit regardless.',
   source: `${book}, §7.3, AC5`,
-  cause: [finding(whyUndecided)],
+  cause: [whyUndecided],
   lecture: 'recovery',
   kind: 'eventually',
   ...doubts,
@@ -154,6 +156,11 @@ export const ac5EverybodyDecides = property<Doubts>({
   },
 });
 
+const omitsWriter = violationKind(
+  ({ tx, writer, to }: { tx: Tx; writer: NodeId; to: NodeId }) =>
+    `${writer} has an add in ${showName(tx)}, but the prepare for ${to} does not list it among the writers.`,
+);
+
 /** Checks the prepare itself, because few runs have a participant that needs this particular writer. */
 function unnamedWriter({ work }: Doubts, fact: Facts<CommitTypes>['send']): Violation | undefined {
   const { to, ref, message } = fact;
@@ -161,10 +168,10 @@ function unnamedWriter({ work }: Doubts, fact: Facts<CommitTypes>['send']): Viol
   const writers = writersOf(own(work, message.tx) ?? {});
   const unnamed = writers.find((writer) => writer !== to && !message.writers.includes(writer));
   if (unnamed === undefined || !writers.includes(to)) return undefined;
-  const because =
-    `${unnamed} has an add in ${showName(message.tx)}, ` +
-    `but the prepare for ${to} does not list it among the writers.`;
-  return new Violation({ facts: [ref] }, because);
+  return new Violation(
+    { facts: [ref], subject: { kind: 'send', path: ['writers'] } },
+    omitsWriter({ tx: message.tx, writer: unnamed, to }),
+  );
 }
 
 /** For worlds in which all participants are up at the end, and the coordinator may never restart. */
@@ -176,11 +183,9 @@ export const cooperativeTermination = property<Doubts>({
     'voted yes. A prepare therefore lists all writers, and a participant in doubt keeps asking each of them.',
   source: `${book}, §7.4, cooperative termination protocol`,
   cause: [
-    {
-      saying: ['among the writers'],
-      text: 'Every participant whose work includes an add is a writer, even if it adds 0.',
-    },
-    finding(notAsked, whyUndecided),
+    causeOf(omitsWriter, 'Every participant whose work includes an add is a writer, even if it adds 0.'),
+    notAsked,
+    whyUndecided,
   ],
   lecture: 'in-doubt',
   kind: 'eventually',
@@ -212,7 +217,7 @@ export const waitsInDoubt: Rule = {
   class: 'safety',
   rule: 'A participant in doubt does not decide while every process it can reach is also in doubt.',
   source: `${book}, §7.4: two-phase commit is blocking`,
-  cause: [finding(decidesAlone)],
+  cause: [decidesAlone],
   lecture: 'in-doubt',
 };
 
@@ -222,6 +227,6 @@ export const presumedAbort: Rule = {
   class: 'liveness',
   rule: 'The coordinator answers "abort" for a transaction that it has no record of and is not collecting votes for.',
   source: 'Mohan & Lindsay 1983, §3: presumed abort',
-  cause: [finding(whyUndecided)],
+  cause: [whyUndecided],
   lecture: 'presumed-abort',
 };

@@ -6,10 +6,10 @@
 import {
   entry,
   type Facts,
+  type Fold,
   type Json,
   type NodeId,
   own,
-  type Property,
   type Ref,
   showName,
   typed,
@@ -17,7 +17,6 @@ import {
 } from '#course';
 import type { CommitMessage } from '../../messages.ts';
 import { recordNotDurable } from '../causes/records.ts';
-import { finding } from '../causes/run.ts';
 import type { CommitTypes } from '../protocol.ts';
 import { type ByTx, commitIn, coordinatorIn, isPlayed, recordOf, type Tx, writersOf } from './ledger.ts';
 
@@ -43,14 +42,17 @@ interface Records {
 }
 
 /** A new log entry, or the removal of entries: those from `from` onwards, or those before `before`. */
-type LogChange = { readonly index: number; readonly tx: Tx } | { readonly from: number } | { readonly before: number };
+type LogChange =
+  | { readonly index: number; readonly tx: Tx; readonly ref: Ref }
+  | { readonly from: number }
+  | { readonly before: number };
 type Change = LogChange | { readonly key: string; readonly value: Json };
 
-function changeOf(op: WriteOp): Change | undefined {
+function changeOf(op: WriteOp, ref: Ref): Change | undefined {
   const tx = recordOf(op);
   if (op.kind === 'set') return { key: op.key, value: op.value };
   if (op.kind === 'append' && op.log !== 'tx') return { key: `${op.log} ${op.index}`, value: op.value };
-  if (op.kind === 'append') return tx === undefined ? undefined : { index: op.index, tx };
+  if (op.kind === 'append') return tx === undefined ? undefined : { index: op.index, tx, ref };
   if (op.kind === 'truncate' && op.log === 'tx') return { from: op.from };
   return op.kind === 'discard' && op.log === 'tx' ? { before: op.before } : undefined;
 }
@@ -79,36 +81,30 @@ interface Said {
   readonly commit: Tx | undefined;
 }
 
-/**
- * Builds a rule of the form "first the record, then the message". `recorded` returns the transaction that needs `count`
- * records.
- */
-const recordFirst = (
-  about: Pick<Property<Records>, 'id' | 'rule' | 'cause'> & {
-    readonly goal: string;
-    readonly class?: 'convention';
-    readonly source?: string;
-    readonly lecture?: string;
-  },
+/** What the rules of the form "first the record, then the message" share. */
+const recordRule = {
+  class: 'safety',
+  source: 'Mohan & Lindsay 1983, §2.1: a record is forced before the message that announces it',
+  lecture: 'records-before-words',
+  kind: 'always',
+  exercised: ({ exercised }: Records) => exercised,
+} as const;
+
+/** Their fold. `recorded` returns the transaction that needs `count` records. */
+function needsRecords(
   count: number,
   recorded: (said: Said) => Tx | undefined,
   because: (node: NodeId, tx: Tx) => string,
-) => {
+): Fold<Records, CommitTypes> {
   const judge = (said: Said, ref: Ref): Records | Violation => {
     const { state, node } = said;
     const tx = recorded(said);
     if (tx === undefined || isPlayed(node)) return state;
-    if (!hasRecords(state, node, tx, count)) return new Violation({ facts: [ref] }, because(node, tx));
-    state.exercised = true;
-    return state;
+    if (hasRecords(state, node, tx, count)) return Object.assign(state, { exercised: true });
+    const lazyRecords = (state.lazy[node] ?? []).flatMap((it) => ('tx' in it && it.tx === tx ? it.ref : []));
+    return new Violation({ facts: [ref], effects: lazyRecords }, because(node, tx));
   };
-  return property<Records>({
-    class: 'safety',
-    source: 'Mohan & Lindsay 1983, §2.1: a record is forced before the message that announces it',
-    lecture: 'records-before-words',
-    ...about,
-    kind: 'always',
-    exercised: ({ exercised }) => exercised,
+  return {
     initial: (context) => ({
       durable: {},
       elsewhere: {},
@@ -128,9 +124,9 @@ const recordFirst = (
         entry(state.hasOneWriter, request.tx, writers.length === 1);
         return state;
       },
-      write(state, { node, op, lazy }) {
+      write(state, { node, op, lazy, ref }) {
         const pending = entry(state.lazy, node, []);
-        const next = changeOf(op);
+        const next = changeOf(op, ref);
         // A participant may replace two records with one, so the records that it discards still count.
         if (next !== undefined && (node === state.coordinator || !('before' in next))) pending.push(next);
         if (lazy) return state;
@@ -160,40 +156,42 @@ const recordFirst = (
         return judge({ state, node: fact.node, commit: outcome === 'commit' ? tx : undefined }, fact.ref);
       },
     },
-  });
-};
+  };
+}
 
-export const yesIsRecorded = recordFirst(
-  {
-    id: 'yes-is-recorded',
-    rule: 'Before a participant votes yes, a record of the transaction is durable in its log.',
-    cause: [finding(recordNotDurable(1))],
-    goal: 'a participant votes yes',
-  },
-  1,
-  ({ message }) => (message?.type === 'vote' && message.vote === 'yes' ? message.tx : undefined),
-  (node, tx) => `${node} votes yes on ${showName(tx)}, but its log has no durable record of ${showName(tx)}.`,
-);
+export const yesIsRecorded = property<Records>({
+  ...recordRule,
+  id: 'yes-is-recorded',
+  rule: 'Before a participant votes yes, a record of the transaction is durable in its log.',
+  cause: [recordNotDurable(1)],
+  goal: 'a participant votes yes',
+  ...needsRecords(
+    1,
+    ({ message }) => (message?.type === 'vote' && message.vote === 'yes' ? message.tx : undefined),
+    (node, tx) => `${node} votes yes on ${showName(tx)}, but its log has no durable record of ${showName(tx)}.`,
+  ),
+});
 
 /**
  * Applies only to commits: an abort may be acknowledged without a record. It is a convention, because a coordinator
  * that never forgets a commit can always tell the participant again. With one that does forget, AC1 is violated.
  */
-export const acknowledgedIsRecorded = recordFirst(
-  {
-    id: 'acknowledged-is-recorded',
-    class: 'convention',
-    rule:
-      'Before a participant acknowledges a commit, a second record of the transaction, its outcome, is durable in ' +
-      'its log.',
-    cause: [finding(recordNotDurable(2))],
-    goal: 'a participant acknowledges a commit',
-  },
-  2,
-  ({ state, message }) =>
-    message?.type === 'acknowledge' && own(state.told, message.tx) === 'commit' ? message.tx : undefined,
-  (node, tx) => `${node} acknowledges ${showName(tx)}, but the outcome is not durable in its log.`,
-);
+export const acknowledgedIsRecorded = property<Records>({
+  ...recordRule,
+  id: 'acknowledged-is-recorded',
+  class: 'convention',
+  rule:
+    'Before a participant acknowledges a commit, a second record of the transaction, its outcome, is durable in ' +
+    'its log.',
+  cause: [recordNotDurable(2)],
+  goal: 'a participant acknowledges a commit',
+  ...needsRecords(
+    2,
+    ({ state, message }) =>
+      message?.type === 'acknowledge' && own(state.told, message.tx) === 'commit' ? message.tx : undefined,
+    (node, tx) => `${node} acknowledges ${showName(tx)}, but the outcome is not durable in its log.`,
+  ),
+});
 
 /**
  * A sole writer may be told without a record, as in a one-phase commit: whichever outcome reaches it first, no other
@@ -205,40 +203,42 @@ function announcedCommit({ state, node, message, commit }: Said): Tx | undefined
   return own(state.waiting, commit)?.length === 0 ? undefined : commit;
 }
 
-export const commitIsRecorded = recordFirst(
-  {
-    id: 'commit-is-recorded',
-    rule:
-      'Whenever the coordinator announces a commit, its record is durable in the log, unless all ' +
-      'participants only read or have acknowledged it, or the announcement goes to the only writer.',
-    cause: [finding(recordNotDurable(1))],
-    goal: 'the coordinator announces a commit',
-  },
-  1,
-  announcedCommit,
-  (node, tx) =>
-    `${node} announces the commit of ${showName(tx)}, but its log has no durable record of ${showName(tx)}.`,
-);
+export const commitIsRecorded = property<Records>({
+  ...recordRule,
+  id: 'commit-is-recorded',
+  rule:
+    'Whenever the coordinator announces a commit, its record is durable in the log, unless all ' +
+    'participants only read or have acknowledged it, or the announcement goes to the only writer.',
+  cause: [recordNotDurable(1)],
+  goal: 'the coordinator announces a commit',
+  ...needsRecords(
+    1,
+    announcedCommit,
+    (node, tx) =>
+      `${node} announces the commit of ${showName(tx)}, but its log has no durable record of ${showName(tx)}.`,
+  ),
+});
 
 /** Once some process has said "abort", others may repeat it without a record. */
-export const refusalIsRecorded = recordFirst(
-  {
-    id: 'refusal-is-recorded',
-    rule: 'Before a participant is the first to answer "abort", a record of its refusal is durable in its log.',
-    source: 'Mohan & Lindsay 1983, §3: presumed abort',
-    cause: [finding(recordNotDurable(1))],
-    lecture: 'presumed-abort',
-    goal: 'a participant answers "abort" to another participant',
-  },
-  1,
-  ({ state, node, message }) =>
-    message?.type === 'answer' &&
-    message.outcome === 'abort' &&
-    node !== state.coordinator &&
-    own(state.told, message.tx) !== 'abort'
-      ? message.tx
-      : undefined,
-  (node, tx) =>
-    `${node} answers that ${showName(tx)} is aborted, but its log has no durable record of ${showName(tx)}: ` +
-    'if it crashed now, it could still vote yes.',
-);
+export const refusalIsRecorded = property<Records>({
+  ...recordRule,
+  id: 'refusal-is-recorded',
+  rule: 'Before a participant is the first to answer "abort", a record of its refusal is durable in its log.',
+  source: 'Mohan & Lindsay 1983, §3: presumed abort',
+  cause: [recordNotDurable(1)],
+  lecture: 'presumed-abort',
+  goal: 'a participant answers "abort" to another participant',
+  ...needsRecords(
+    1,
+    ({ state, node, message }) =>
+      message?.type === 'answer' &&
+      message.outcome === 'abort' &&
+      node !== state.coordinator &&
+      own(state.told, message.tx) !== 'abort'
+        ? message.tx
+        : undefined,
+    (node, tx) =>
+      `${node} answers that ${showName(tx)} is aborted, but its log has no durable record of ${showName(tx)}: ` +
+      'if it crashed now, it could still vote yes.',
+  ),
+});

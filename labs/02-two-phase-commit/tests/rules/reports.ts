@@ -1,19 +1,27 @@
 /** What the nodes must report: their status, the results of reads, and the same vote for the same prepare. */
 import {
+  causeOf,
+  type Description,
   entry,
   type Facts,
+  type Fold,
   type Loose,
   type NodeId,
   own,
   type Ref,
   type Rule,
+  type Subject,
   showName,
   typed,
   Violation,
+  violationKind,
 } from '#course';
-import type { Balances, Outcome } from '../../messages.ts';
+import type { Balances, Outcome, Vote } from '../../messages.ts';
+import type { Run } from '../causes/run.ts';
 import type { CommitTypes } from '../protocol.ts';
 import {
+  type AboutAccount,
+  type AboutTx,
   type ByNode,
   type ByTx,
   coordinatorIn,
@@ -28,7 +36,20 @@ import {
   yesVotes,
 } from './ledger.ts';
 
-const { cause, property } = typed<CommitTypes>();
+const { property } = typed<CommitTypes>();
+
+const lockNotListed = violationKind(
+  ({ node, tx, account }: AboutAccount) =>
+    `The status of ${node} lists ${showName(tx)} as prepared, but no lock on ${showName(account)}.`,
+);
+const voteOmitsRead = violationKind(
+  ({ node, tx, account, vote }: AboutAccount & { vote: Vote }) =>
+    `${node} votes ${vote} on ${showName(tx)}, but omits the result of its read of ${showName(account)}.`,
+);
+const commitOmitsRead = violationKind(
+  ({ node, tx, account }: AboutAccount) =>
+    `${node} reports the commit of ${showName(tx)}, but not the result of its read of ${showName(account)}.`,
+);
 
 const trueReports: Rule = {
   id: 'true-reports',
@@ -38,18 +59,18 @@ const trueReports: Rule = {
     'A coordinator that has lost the results of the reads omits `read`.',
   source: 'the handout',
   cause: [
+    causeOf(
+      commitOmitsRead,
+      'When it repeats a commit, the coordinator must report all of the reads, or else leave `read` out.',
+    ),
+    causeOf(
+      lockNotListed,
+      '`locks` must list every account that a prepared transaction touches, even one that it only reads.',
+    ),
     {
-      saying: ['but not the result of'],
-      text: 'When it repeats a commit, the coordinator must report all of the reads, or else leave `read` out.',
-    },
-    {
-      saying: ['but no lock on'],
-      text: '`locks` must list every account that a prepared transaction touches, even one that it only reads.',
-    },
-    cause({
-      if: ({ second }) => second?.event.cause.kind === 'start' && second.boot > 1,
+      if: ({ second }: Run) => second?.isBoot === true && second.boot > 1,
       text: 'This is the participant’s first status after a crash. Look at what it rebuilds from its log.',
-    }),
+    },
   ],
   lecture: 'intentions-and-locks',
 };
@@ -66,26 +87,47 @@ function wrongStatus(state: Statuses, fact: Facts<CommitTypes>['status']): Viola
   if (locks === undefined) return undefined; // not a participant's
   const open = state.open[node] ?? {};
   const opening = state.opening[node] ?? {};
-  const wrong = (what: string, first = ref) => new Violation({ facts: [first, ref] }, `The status of ${node} ${what}.`);
+  const wrong = (field: Omit<Subject, 'kind'>, description: Description, first = ref) =>
+    new Violation({ facts: [first, ref], subject: { kind: 'status', ...field } }, description);
+  const mayLock = (id: Tx, account: string) =>
+    own(tx, id) === 'prepared' && opsOf(state.work, id, node).some((op) => op.account === account);
   for (const account in opening)
-    if (own(balances, account) === undefined) return wrong(`does not show the balance of ${showName(account)}`);
+    if (own(balances, account) === undefined)
+      return wrong(
+        { path: ['balances', account], expected: { atLeast: 0 } },
+        `The status of ${node} does not show the balance of ${showName(account)}.`,
+      );
   for (const account in balances)
     if (own(opening, account) === undefined)
-      return wrong(`lists ${showName(account)}, which is not one of its accounts`);
+      return wrong(
+        { path: ['balances', account] },
+        `The status of ${node} lists ${showName(account)}, which is not one of its accounts.`,
+      );
   for (const id in open)
     if (own(tx, id) !== 'prepared')
-      return wrong(`does not list ${showName(id)}, which has its yes and is undecided`, open[id]);
+      return wrong(
+        { path: ['tx', id], expected: { is: 'prepared' } },
+        `The status of ${node} does not list ${showName(id)}, which has its yes and is undecided.`,
+        open[id],
+      );
   for (const [id, word] of newsIn(fact)) {
     if (word !== 'prepared') continue;
     state.exercised = true;
-    const free = opsOf(state.work, id, node).find(({ account }) => own(locks, account) === undefined);
-    if (free !== undefined)
-      return wrong(`lists ${showName(id)} as prepared, but no lock on ${showName(free.account)}`, own(open, id));
+    const account = opsOf(state.work, id, node).find((op) => own(locks, op.account) === undefined)?.account;
+    if (account === undefined) continue;
+    const oneOf = Object.keys(tx).filter((it) => mayLock(it, account)); // readers may share a lock
+    return wrong(
+      { path: ['locks', account], expected: { oneOf } },
+      lockNotListed({ node, tx: id, account }),
+      own(open, id),
+    );
   }
   for (const [account, id] of Object.entries(locks))
-    if (own(tx, id) !== 'prepared' || !opsOf(state.work, id, node).some((op) => op.account === account))
+    if (!mayLock(id, account))
       return wrong(
-        `says that ${showName(id)} locks ${showName(account)}, but no prepared transaction with that id touches it`,
+        { path: ['locks', account] },
+        `The status of ${node} says that ${showName(id)} locks ${showName(account)}, ` +
+          'but no prepared transaction with that id touches it.',
       );
   return undefined;
 }
@@ -116,74 +158,90 @@ const unreported = ({ work }: Reads, tx: Tx, nodes: readonly NodeId[], read: Bal
   nodes.flatMap((node) => opsOf(work, tx, node)).find((op) => op.type === 'read' && own(read, op.account) === undefined)
     ?.account;
 
+/** No balance is ever below 0, so neither is the result of a read. */
+const missingRead = (kind: 'send' | 'output', account: string): Subject => ({
+  kind,
+  path: ['read', account],
+  expected: { atLeast: 0 },
+});
+
+const readsRule = {
+  kind: 'always',
+  goal: 'the coordinator reports a commit',
+  exercised: ({ exercised }: Reads) => exercised,
+} as const;
+
 /** `isFirst`: judges the votes and the first report of a commit, rather than the reports that may omit `read`. */
-const reads = (rule: Rule, isFirst: boolean) =>
-  property<Reads>({
-    ...rule,
-    kind: 'always',
-    goal: 'the coordinator reports a commit',
-    exercised: ({ exercised }) => exercised,
-    initial: (context) => ({ work: {}, owed: {}, coordinator: coordinatorIn(context), exercised: false }),
-    on: {
-      request(state, fact) {
-        if (fact.request.type === 'begin') entry(state.owed, fact.request.tx, fact.ref);
-        return learnWork(state, fact);
-      },
-      crash: (state, { node }) => (node === state.coordinator ? Object.assign(state, { owed: {} }) : state),
-      send(state, { node, message, ref }) {
-        if (!isFirst || message.type !== 'vote' || message.vote === 'no') return state;
-        const { tx, vote, read } = message;
-        const left = unreported(state, tx, [node], read);
-        if (left === undefined) return state;
-        return new Violation(
-          { facts: [ref] },
-          `${node} votes ${vote} on ${showName(tx)}, but omits the result of its read of ${showName(left)}.`,
-        );
-      },
-      output(state, { node, value, ref }) {
-        const { tx, outcome, read }: Loose<CommitTypes['output']> = value;
-        if (node !== state.coordinator || outcome === 'abort') return state;
-        const begun = own(state.owed, tx);
-        delete state.owed[tx];
-        state.exercised = true;
-        const isJudged = isFirst ? begun !== undefined : begun === undefined && read !== undefined;
-        const left = isJudged ? unreported(state, tx, Object.keys(own(state.work, tx) ?? {}), read) : undefined;
-        if (left === undefined) return state;
-        const omitted = `its read of ${showName(left)}`;
-        const because = `${node} reports the commit of ${showName(tx)}, but not the result of ${omitted}.`;
-        return new Violation({ facts: [begun ?? ref, ref] }, because);
-      },
+const reads = (isFirst: boolean): Fold<Reads, CommitTypes> => ({
+  initial: (context) => ({ work: {}, owed: {}, coordinator: coordinatorIn(context), exercised: false }),
+  on: {
+    request(state, fact) {
+      if (fact.request.type === 'begin') entry(state.owed, fact.request.tx, fact.ref);
+      return learnWork(state, fact);
     },
-  });
-
-export const readsAreReported = reads(
-  {
-    id: 'reads-are-reported',
-    class: 'liveness',
-    rule: 'The results of all reads reach the application with the commit, unless the coordinator has crashed.',
-    source: 'the handout',
-    cause: [
-      {
-        saying: ['omits the result'],
-        text: 'Every yes or read-only vote, even a repeated one, carries the results of all its reads.',
-      },
-      {
-        saying: ['but not the result of'],
-        text: 'The coordinator must merge the `read` of every vote, and output the result with the commit.',
-      },
-    ],
-    lecture: 'intentions-and-locks',
+    crash: (state, { node }) => (node === state.coordinator ? Object.assign(state, { owed: {} }) : state),
+    send(state, { node, message, ref }) {
+      if (!isFirst || message.type !== 'vote' || message.vote === 'no') return state;
+      const { tx, vote, read } = message;
+      const left = unreported(state, tx, [node], read);
+      if (left === undefined) return state;
+      return new Violation(
+        { facts: [ref], subject: missingRead('send', left) },
+        voteOmitsRead({ node, tx, account: left, vote }),
+      );
+    },
+    output(state, { node, value, ref }) {
+      const { tx, outcome, read }: Loose<CommitTypes['output']> = value;
+      if (node !== state.coordinator || outcome === 'abort') return state;
+      const begun = own(state.owed, tx);
+      delete state.owed[tx];
+      state.exercised = true;
+      const isJudged = isFirst ? begun !== undefined : begun === undefined && read !== undefined;
+      const left = isJudged ? unreported(state, tx, Object.keys(own(state.work, tx) ?? {}), read) : undefined;
+      if (left === undefined) return state;
+      return new Violation(
+        { facts: [begun ?? ref, ref], subject: missingRead('output', left) },
+        commitOmitsRead({ node, tx, account: left }),
+      );
+    },
   },
-  true,
-);
+});
 
-export const allReadsOrNone = reads(trueReports, false);
+export const readsAreReported = property<Reads>({
+  id: 'reads-are-reported',
+  class: 'liveness',
+  rule: 'The results of all reads reach the application with the commit, unless the coordinator has crashed.',
+  source: 'the handout',
+  cause: [
+    causeOf(voteOmitsRead, 'Every yes or read-only vote, even a repeated one, carries the results of all its reads.'),
+    causeOf(
+      commitOmitsRead,
+      'The coordinator must merge the `read` of every vote, and output the result with the commit.',
+    ),
+  ],
+  lecture: 'intentions-and-locks',
+  ...readsRule,
+  ...reads(true),
+});
+
+export const allReadsOrNone = property<Reads>({ ...trueReports, ...readsRule, ...reads(false) });
 
 interface Votes extends YesVotes {
   /** What each node has decided since its last crash. */
   readonly decided: ByNode<{ readonly outcome: Outcome; readonly ref: Ref }>;
   exercised: boolean;
 }
+
+const takesBackYes = violationKind(
+  ({ node, tx }: AboutTx) => `${node} votes no on ${showName(tx)}, which has its yes and is undecided.`,
+);
+const votesAfterDeciding = violationKind(
+  ({ node, tx, vote, outcome }: AboutTx & { vote: Vote; outcome: Outcome }) =>
+    `${node} votes ${vote} on ${showName(tx)}, which it has ${done(outcome)}.`,
+);
+export const doesNotVoteAgain = violationKind(
+  ({ node, tx }: AboutTx) => `${node} received the prepare of ${showName(tx)} twice, but did not vote again.`,
+);
 
 /** A scenario script checks that the second yes is sent at all. */
 export const sameVoteAgain = property<Votes>({
@@ -195,16 +253,15 @@ export const sameVoteAgain = property<Votes>({
     'other coordinators.',
   source: 'the handout',
   cause: [
-    {
-      saying: ['has its yes and is undecided', 'did not vote again'],
-      text:
-        'On a prepare, first check whether the transaction is already prepared. If so, repeat the yes, ' +
+    causeOf(
+      [takesBackYes, doesNotVoteAgain],
+      'On a prepare, first check whether the transaction is already prepared. If so, repeat the yes, ' +
         'whatever has been locked or refused since.',
-    },
-    {
-      saying: ['which it has'],
-      text: 'The participant no longer remembers the outcome, or does not check it before it votes.',
-    },
+    ),
+    causeOf(
+      votesAfterDeciding,
+      'The participant no longer remembers the outcome, or does not check it before it votes.',
+    ),
   ],
   lecture: 'atomic-commitment',
   kind: 'always',
@@ -229,14 +286,18 @@ export const sameVoteAgain = property<Votes>({
       const before = own(state.decided[node], tx);
       if (vote === 'no' && since !== undefined)
         return new Violation(
-          { facts: [since, ref] },
-          `${node} votes no on ${showName(tx)}, which has its yes and is undecided.`,
+          { facts: [since, ref], subject: { kind: 'send', path: ['vote'], expected: { is: 'yes' } } },
+          takesBackYes({ node, tx }),
         );
-      if (before !== undefined && (vote === 'yes' || before.outcome === 'commit'))
+      if (before !== undefined && (vote === 'yes' || before.outcome === 'commit')) {
+        const { outcome } = before;
+        // After a commit, any vote is one too many.
+        const field = outcome === 'abort' && { path: ['vote'], expected: { is: 'no' } };
         return new Violation(
-          { facts: [before.ref, ref] },
-          `${node} votes ${vote} on ${showName(tx)}, which it has ${done(before.outcome)}.`,
+          { facts: [before.ref, ref], subject: { kind: 'send', ...field } },
+          votesAfterDeciding({ node, tx, vote, outcome }),
         );
+      }
       state.exercised ||= vote === 'yes';
       return yesVotes.send(state, fact);
     },

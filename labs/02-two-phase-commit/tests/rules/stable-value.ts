@@ -1,9 +1,9 @@
 /** Part A: what stable storage promises. */
 
-import { type Facts, type Json, own, type Ref, showValue, typed, Violation } from '#course';
+import { causeOf, type Facts, type Json, own, type Ref, showValue, typed, Violation, violationKind } from '#course';
 import { falselyLost, wrongValue } from '../causes/stable-storage.ts';
 import type { StableTypes } from '../protocol.ts';
-import { holding, isLost, onDisk, onPut, type Pages, repairTimeIn } from './pages.ts';
+import { type AboutPage, holding, isLost, onDisk, onPut, type Pages, repairTimeIn, stateOfPage } from './pages.ts';
 
 const { property } = typed<StableTypes>();
 
@@ -34,15 +34,24 @@ function onFault(state: Values, fact: Facts['disk']): Values {
   return state;
 }
 
+const returnsWrongValue = violationKind(
+  ({ node, page, data, allowed }: Omit<AboutPage, 'copies'> & { data: Json; allowed: readonly Json[] }) =>
+    `${node} returns ${showValue(data)} for page ${page}, which should hold ${allowed.map(showValue).join(' or ')}.`,
+);
+const lostWithoutDisaster = violationKind(
+  ({ node, page, copies }: AboutPage) =>
+    `${node} says that page ${page} is lost, but there was no disaster: ${holding(copies)}.`,
+);
+
 function onValue(state: Values, page: number, data: Json, { node, ref }: Facts['output']): Values | Violation {
   const { values, open, since } = state;
   const pending = Object.values(open).flatMap((put) => (put.page === page ? [put.data] : []));
   const allowed = [...(values[page] ?? [null]), ...pending];
-  if (!allowed.includes(data)) {
-    const words = allowed.map(showValue).join(' or ');
-    const because = `${node} returns ${showValue(data)} for page ${page}, which should hold ${words}.`;
-    return new Violation({ facts: [since[page] ?? ref, ref] }, because);
-  }
+  if (!allowed.includes(data))
+    return new Violation(
+      { facts: [since[page] ?? ref, ref], subject: { kind: 'output', path: ['data'], expected: { oneOf: allowed } } },
+      returnsWrongValue({ node, page, data, allowed }),
+    );
   if (allowed.length > 1) {
     state.exercised = true;
     values[page] = [data];
@@ -59,7 +68,7 @@ export const stableValue = property<Values>({
     'A get returns what the last put wrote. After a crash during a put, it returns either the old value or the new ' +
     'one, and keeps returning that same value. Only a disaster causes a page to be lost.',
   source: 'Lampson & Sturgis 1979, §5.1',
-  cause: [{ ...falselyLost, saying: ['there was no disaster'] }, wrongValue],
+  cause: [causeOf(lostWithoutDisaster, falselyLost), causeOf(returnsWrongValue, wrongValue)],
   lecture: 'stable-storage',
   kind: 'always',
   goal: 'a crash interrupts a put, and the page is read afterwards',
@@ -95,8 +104,14 @@ export const stableValue = property<Values>({
       if (output.type !== 'put') {
         const page = (output.type === 'lost' ? [output.page] : output.lost).find((it) => !struck[it]);
         if (page === undefined) return state;
-        const because = `${node} says that page ${page} is lost, but there was no disaster: ${holding(pages, page)}.`;
-        return new Violation({ facts: [since[page] ?? ref, ref] }, because);
+        const field =
+          output.type === 'lost'
+            ? { path: ['type'], expected: { is: 'value' } }
+            : { path: ['lost', output.lost.indexOf(page)] };
+        return new Violation(
+          { facts: [since[page] ?? ref, ref], subject: { kind: 'output', ...field } },
+          lostWithoutDisaster({ node, ...stateOfPage(pages, page) }),
+        );
       }
       const put = own(open, output.id);
       if (put === undefined) return state;

@@ -2,7 +2,6 @@
 
 import { entry, type NodeId, Overdue, type Ref, type Rule, showName, typed } from '#course';
 import { notAsked, whyUndecided } from '../causes/progress.ts';
-import { finding } from '../causes/run.ts';
 import type { CommitTypes } from '../protocol.ts';
 import {
   type ByTx,
@@ -27,7 +26,7 @@ export const noLongWaits: Rule = {
     'In the absence of faults, a commit takes at most 5Δ. The coordinator waits at most 15Δ for the votes. ' +
     'A participant in doubt asks every process that may know at least once every 15Δ.',
   source: 'the handout',
-  cause: [finding(whyUndecided)],
+  cause: [whyUndecided],
   lecture: 'in-doubt',
 };
 
@@ -60,7 +59,11 @@ export const decidesInTime = property<Collecting>({
       state.exercised = true;
       if (at <= begun.at + (patience + 0.5) * state.delay) return state;
       const because = `${node} takes more than ${deltas(patience, state.delay)} to decide ${showName(tx)}.`;
-      return new Overdue({ nodes: [node], must: `decide ${showName(tx)}`, since: begun.ref, until: ref }, because);
+      const absent = { kind: 'output', pattern: { type: 'outcome', tx } } as const;
+      return new Overdue(
+        { nodes: [node], must: `decide ${showName(tx)}`, absent, since: begun.ref, until: ref },
+        because,
+      );
     },
   },
 });
@@ -86,7 +89,7 @@ interface Asking {
 const asks = (fellowsOf: (work: Work) => NodeId[]) =>
   property<Asking>({
     ...noLongWaits,
-    cause: [finding(notAsked)],
+    cause: [notAsked],
     kind: 'always',
     goal: 'a participant in doubt inquires',
     exercised: ({ exercised }) => exercised,
@@ -119,7 +122,11 @@ const asks = (fellowsOf: (work: Work) => NodeId[]) =>
         if (late !== undefined) {
           const limit = deltas(patience, state.delay);
           const because = `${node} is in doubt about ${showName(tx)}, but has not asked ${late.to} for ${limit}.`;
-          return new Overdue({ nodes: [node], must: `ask ${late.to} about ${showName(tx)}`, since: late.ref }, because);
+          const absent = { kind: 'send', pattern: { type: 'inquire', tx }, to: [late.to] } as const;
+          return new Overdue(
+            { nodes: [node], must: `ask ${late.to} about ${showName(tx)}`, absent, since: late.ref },
+            because,
+          );
         }
         const asked = questions.find((it) => it.to === to);
         if (type !== 'inquire' || asked === undefined) return state;

@@ -27,7 +27,7 @@ import {
   twice,
   votes,
 } from './common.ts';
-import { forcesAtMost, hasWritten } from './rules.ts';
+import { forcesAtMost, recordsItsWork, recordsTheAbort } from './rules.ts';
 
 const { add, begins, decides, delay, read } = lab;
 const { expect, hold, never, output, release, sends, wait } = script;
@@ -69,7 +69,7 @@ export const commitChecks = [
       'Starting without the balances',
       [
         must(
-          status('p1', ({ balances }) => balances?.ann === 70 && balances.bob === 0),
+          status('p1', { balances: { ann: 70, bob: 0 } }),
           "p1's status should show the balances in its options: 70 for ann, and 0 for bob.",
         ),
       ],
@@ -145,14 +145,7 @@ export const commitChecks = [
       ),
     ]),
     bank('Voting yes without a forced record', [noVotes, transfer, wait(SOON)], {
-      rules: [
-        lab.yesIsRecorded,
-        hasWritten(
-          'p1',
-          (writes) => ['p1.a', 'p2'].every((it) => writes.join().includes(it)),
-          'What p1 has recorded should include its work on p1.a, and the other writer, p2.',
-        ),
-      ],
+      rules: [lab.yesIsRecorded, recordsItsWork],
     }),
     bank(
       'Locking the wrong accounts',
@@ -160,7 +153,7 @@ export const commitChecks = [
         noVotes,
         mixed,
         must(
-          status('p1', ({ tx, locks }) => tx.t1 === 'prepared' && locks?.['p1.a'] === 't1' && locks['p1.b'] === 't1'),
+          status('p1', { tx: { t1: 'prepared' }, locks: { 'p1.a': 't1', 'p1.b': 't1' } }),
           "p1's status should show t1 as prepared, and both p1.a and p1.b as locked by it.",
         ),
         atP1('t2', add('p1', 1), add('p1.b', 1)),
@@ -332,11 +325,7 @@ export const commitChecks = [
         mustNot(sendsMatching({ type: 'acknowledge' }), 'An abort should not be acknowledged.'),
       ],
       {
-        rules: [
-          lab.trueBalances,
-          forcesAtMost('p1', 1, "p1 should write an abort's record lazily."),
-          hasWritten('p1', (writes) => writes.length > 1, 'p1 recorded its yes, but not the abort.'),
-        ],
+        rules: [lab.trueBalances, forcesAtMost('p1', 1, "p1 should write an abort's record lazily."), recordsTheAbort],
       },
     ),
     ...[1, -500].map((amount) =>

@@ -77,10 +77,7 @@ export const answers = (from: string, outcome: string, why: string) =>
     `${why}, so ${from} should answer p1's inquiry with \`${outcome}\`.`,
   );
 export const hasBalance = (account: string, amount: number) =>
-  must(
-    status('p1', ({ balances }) => balances?.[account] === amount),
-    `p1's status should show ${amount} in ${account}.`,
-  );
+  must(status('p1', { balances: { [account]: amount } }), `p1's status should show ${amount} in ${account}.`);
 export const refuse = (node: string, tx = 't1') => [ask(node, { type: 'refuse', tx }), wait(1)];
 export const noVotes = hold({ type: 'vote' });
 export const noDecisions = lose({ type: 'decision' });

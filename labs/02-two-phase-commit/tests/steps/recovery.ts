@@ -48,10 +48,7 @@ export const recoveryChecks = [
         mixed,
         wait(3),
         reboot('p1'),
-        must(
-          status('p1', ({ tx }) => tx.t1 === 'prepared'),
-          "After the restart, p1's status should show t1 as prepared.",
-        ),
+        must(status('p1', { tx: { t1: 'prepared' } }), "After the restart, p1's status should show t1 as prepared."),
         votes('t1', 'yes', 'The prepare has arrived again, and needs the same reads', { 'p1.b': 100 }),
         atP1('t2', add('p1.b', 1)),
         votes('t2', 'no', 't1 locked p1.b before the crash'),

@@ -1,7 +1,7 @@
 /** What the checks of the steps look for that a script cannot see: writes to the disks and to the log. */
-import { type NodeId, ofLesson, type Ref, typed, Violation } from '#course';
+import { type NodeId, Overdue, ofLesson, type Ref, typed, Violation } from '#course';
 import type { CommitTypes, StableTypes } from '../index.ts';
-import { holding, onPut, type Pages } from '../rules/pages.ts';
+import { holding, onPut, type Pages, stateOfPage } from '../rules/pages.ts';
 
 /** The tests find this out with a get, which is a later step. */
 export const dataWritten = typed<StableTypes>().property<{ readonly pages: Pages; page: number; data: string | null }>({
@@ -17,14 +17,14 @@ export const dataWritten = typed<StableTypes>().property<{ readonly pages: Pages
       request.type === 'put' ? { ...state, page: request.page, data: request.data } : state,
     put: onPut,
     output(state, { value, ref }) {
-      const found = holding(state.pages, state.page);
+      const { copies } = stateOfPage(state.pages, state.page);
       // The page may hold more, such as a version number, even in the same string.
-      const stored = state.pages[state.page]?.[0].data ?? null;
+      const stored = copies[0]?.data ?? null;
       const hasData = stored !== null && JSON.stringify(stored).includes(state.data ?? '');
       if (value.type !== 'put' || hasData) return state;
       return new Violation(
         { facts: [ref] },
-        `d1 says that "${state.data}" is stored on page ${state.page}, but ${found}.`,
+        `d1 says that "${state.data}" is stored on page ${state.page}, but ${holding(copies)}.`,
       );
     },
   },
@@ -55,9 +55,15 @@ export const forcesAtMost = (node: NodeId, most: number, sentence: string) =>
     },
   });
 
-/** By the end of the run, the node's writes, each as JSON, pass the test. Their layout is up to the program. */
-export const hasWritten = (node: NodeId, test: (writes: readonly string[]) => boolean, sentence: string) =>
-  property<{ readonly writes: readonly string[]; readonly last: Ref }>({
+interface Writes {
+  /** Each as JSON, because their layout is up to the program. */
+  readonly writes: readonly string[];
+  readonly last: Ref;
+}
+
+/** `atEnd` judges all that p1 has written. */
+const completeRecords = (atEnd: (state: Writes) => Violation | undefined) =>
+  property<Writes>({
     ...ofLesson,
     id: 'complete-records',
     rule: 'A node records what it will need after a crash.',
@@ -66,10 +72,26 @@ export const hasWritten = (node: NodeId, test: (writes: readonly string[]) => bo
     initial: () => ({ writes: [], last: 0 }),
     on: {
       write: (state, fact) =>
-        fact.node === node ? { writes: [...state.writes, JSON.stringify(fact.op)], last: fact.ref } : state,
+        fact.node === 'p1' ? { writes: [...state.writes, JSON.stringify(fact.op)], last: fact.ref } : state,
     },
-    atEnd: ({ writes, last }) => (test(writes) ? undefined : new Violation({ facts: [last] }, sentence)),
+    atEnd,
   });
+
+/** The wait for a record that p1 has not written at all. */
+const noRecord = (must: string, last: Ref, sentence: string) =>
+  new Overdue({ nodes: ['p1'], must, absent: { kind: 'write' }, since: last === 0 ? 'start' : last }, sentence);
+
+/** For a transfer from p1.a to p2. */
+export const recordsItsWork = completeRecords(({ writes, last }) => {
+  if (['p1.a', 'p2'].every((it) => writes.join().includes(it))) return undefined;
+  const sentence = 'What p1 has recorded should include its work on p1.a, and the other writer, p2.';
+  if (writes.length === 0) return noRecord('record its work', last, sentence);
+  return new Violation({ facts: [last], subject: { kind: 'write', path: ['value'] } }, sentence);
+});
+
+export const recordsTheAbort = completeRecords(({ writes, last }) =>
+  writes.length > 1 ? undefined : noRecord('record the abort', last, 'p1 recorded its yes, but not the abort.'),
+);
 
 /**
  * For one commit that p1 never acknowledges, and one crash of the coordinator. The specification allows a coordinator
@@ -91,8 +113,9 @@ export const resumesResending = property<{ before: number; after: number; crash:
   },
   atEnd({ before, after, crash }) {
     if (crash === null || before < 3 || after > 1) return undefined;
-    return new Violation(
-      { facts: [crash] },
+    const absent = { kind: 'send', pattern: { type: 'decision', outcome: 'commit' }, to: ['p1'] } as const;
+    return new Overdue(
+      { nodes: ['c'], must: 'resend the commit to p1', absent, since: crash },
       'No acknowledgement arrives, so c should keep resending the commit after its restart.',
     );
   },

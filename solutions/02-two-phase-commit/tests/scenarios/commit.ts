@@ -83,7 +83,7 @@ const preparedTwice = scenario({
     script.expect(
       { kind: 'sent', match: { from: 'p1', to: 'c', type: 'vote', nth: 2 }, fields: { type: 'vote', tx: 't1' } },
       delay,
-      'p1 received the prepare of t1 twice, but did not vote again.',
+      lab.doesNotVoteAgain({ node: 'p1', tx: 't1' }),
     ),
     ...expectDecided('p1 has voted again in time', ['c', 'p1', 'p2'], 't1', 20, 'commit'),
   ],

@@ -11,6 +11,7 @@ import {
   script,
   testsOf,
   typed,
+  violationKind,
 } from '#course';
 import * as lab from '#lab/02-two-phase-commit';
 
@@ -62,6 +63,12 @@ const crashBeforeVotes: readonly Instruction[] = [
   script.wait(delay / 2),
   script.crash('c'),
 ];
+
+/** The likely causes need the transaction, which a watch without fields does not name. */
+const silentAfterRestart = violationKind(
+  ({ tx }: { tx: lab.Tx }) =>
+    `c crashed before any vote on ${tx} reached it. Since its restart, it has sent nobody an outcome.`,
+);
 
 const loseHeld: readonly Instruction[] = [script.discard({}), script.releaseAll];
 
@@ -153,7 +160,7 @@ export const dutyScenarios = [
       script.expect(
         script.sendsMatching({ from: 'c', where: hasOutcome }),
         eventually * delay,
-        'c crashed before any vote on t1 reached it. Since its restart, it has sent nobody an outcome.',
+        silentAfterRestart({ tx: 't1' }),
       ),
     ],
   }),
