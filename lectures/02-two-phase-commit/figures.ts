@@ -1,6 +1,8 @@
 import { type Figure, figure, script } from '#figure';
 import * as lab from '#lab/02-two-phase-commit';
 
+const { ask, crashInside, restart, wait } = script;
+
 /** Shows the last log record, and the balance of the account used in the transfers. */
 const state: Figure['state'] = ({ node, status, log }) => {
   const last = log('tx').at(-1);
@@ -22,18 +24,18 @@ export const halfWritten = figure({
   properties: [lab.stableValue],
   world: { nodes: [lab.storage({ pairs: 1 }, 500)], network: { delay: 1 }, until: 50 },
   script: [
-    ...lab.ask(lab.put('r1', 0, 'old')),
-    script.wait(5),
-    { kind: 'crash-inside', node: 'd1', keep: 1, torn: 'old' },
-    script.ask('d1', lab.put('r2', 0, 'new')),
-    script.wait(5),
-    script.restart('d1'),
-    script.wait(5),
-    ...lab.ask(lab.get('r3', 0)),
-    script.wait(5),
-    { kind: 'decay', node: 'd1', copy: 0, page: 0 },
-    script.wait(5),
-    ...lab.ask(lab.get('r4', 0)),
+    lab.roundTrip(lab.put('r1', 0, 'old')),
+    wait(5),
+    crashInside('d1', 1, 'old'),
+    ask('d1', lab.put('r2', 0, 'new')),
+    wait(5),
+    restart('d1'),
+    wait(5),
+    lab.roundTrip(lab.get('r3', 0)),
+    wait(5),
+    lab.decay(0, 0),
+    wait(5),
+    lab.roundTrip(lab.get('r4', 0)),
   ],
   state: () => ({}),
   label: ({ type, data }) => [type, data].filter(Boolean).join(' '),

@@ -2,9 +2,10 @@
  * The public tests. Their rules are in `rules/`. `npx lockstep grade 02` also runs hidden tests, which check the same
  * rules with more schedules.
  */
-import { type Instruction, script, type Test, testsOf, unscored } from '#course';
+import { filters, type Script, script, type Test, testsOf, unscored } from '#course';
 import * as lab from './index.ts';
 
+const { ask, crash, discard, expect, heal, hold, output, reboot, restart, wait } = script;
 const { delay } = lab;
 
 // ── A. Stable storage ───────────────────────────────────────────────────────────────────────────────────────────────
@@ -21,12 +22,12 @@ const badLuck = storage.scenario({
     plan: { nodes: [lab.storage({ pairs: 2, softReads: 2, badWrites: 3 })], network: { delay: 1 }, until: 300 },
   },
   script: [
-    ...lab.ask(lab.put('r1', 1, 'a')),
-    { kind: 'disk-outcomes', node: 'd1', puts: ['bad', 'null', 'good', 'good'] },
-    ...lab.ask(lab.put('r2', 1, 'b')),
-    { kind: 'disk-outcomes', node: 'd1', softGets: [true] },
-    script.ask('d1', lab.get('r3', 1)),
-    script.expect(script.output('d1', { data: 'b' }), 10, 'r2 put "b" on page 1, but r3 does not return it.'),
+    lab.roundTrip(lab.put('r1', 1, 'a')),
+    lab.diskOutcomes({ puts: ['bad', 'null', 'good', 'good'] }),
+    lab.roundTrip(lab.put('r2', 1, 'b')),
+    lab.diskOutcomes({ softGets: [true] }),
+    ask('d1', lab.get('r3', 1)),
+    expect(output('d1', { data: 'b' }), 10, 'r2 put "b" on page 1, but r3 does not return it.'),
   ],
 });
 
@@ -52,7 +53,7 @@ const firstTransfer = commit.scenario({
   world: lab.calm(2, 30),
   script: [
     lab.begins('t1', lab.transfer(30, 'p1.a', 'p2.a')),
-    ...lab.expectDecided('Nothing failed and p1 can pay', ['c', 'p1', 'p2'], 't1', lab.patience, 'commit'),
+    lab.expectDecided('Nothing failed and p1 can pay', ['c', 'p1', 'p2'], 't1', lab.patience, 'commit'),
   ],
 });
 
@@ -67,7 +68,7 @@ const gentleCommit = commit.storm({
 });
 
 /** p1 has to ask for the outcome. Copies of its yes and of its inquiry arrive long after it has acknowledged. */
-const withLateCopies = (coordinator: 'yours' | 'played', meanwhile: readonly Instruction[] = []) => {
+const withLateCopies = (coordinator: 'yours' | 'played', meanwhile: Script = []) => {
   const manner = { timeout: lab.patience * delay, asksWriters: false, forgetsCommits: true, lockedAt: {} };
   const mannerOf = (node: string) => (node === 'c' && coordinator === 'played' ? manner : undefined);
   const late = [lab.settle * delay, lab.settle * delay] as const;
@@ -79,15 +80,15 @@ const withLateCopies = (coordinator: 'yours' | 'played', meanwhile: readonly Ins
       network: {
         delay: lab.brisk,
         filters: [
-          { type: 'decision', window: [0, (lab.patience + 2) * delay], then: { kind: 'drop' } },
-          { type: ['vote', 'inquire'], nth: 1, then: { kind: 'duplicate', copies: 1, spread: late } },
+          filters.drop({ type: 'decision', window: [0, (lab.patience + 2) * delay] }),
+          filters.duplicate({ type: ['vote', 'inquire'], nth: 1 }, late),
         ],
       },
     }),
     script: [
       lab.begins('t1', { p1: [lab.add('p1.a', 30)] }),
-      ...lab.expectDecided('Decisions were lost only at the start', ['p1'], 't1', lab.patience + 2 + lab.settle),
-      ...meanwhile,
+      lab.expectDecided('Decisions were lost only at the start', ['p1'], 't1', lab.patience + 2 + lab.settle),
+      meanwhile,
     ],
   };
 };
@@ -116,15 +117,15 @@ const coordinatorReturns = recovery.scenario({
   ownRule: lab.ac5EverybodyDecides,
   world: lab.calm(2, 120),
   script: [
-    script.hold({ from: 'c', type: ['decision', 'answer'] }),
+    hold({ from: 'c', type: ['decision', 'answer'] }),
     lab.begins('t1', lab.transfer(30, 'p1.a', 'p2.a')),
-    lab.givenCommit('c', 't1', 10),
-    script.crash('c'),
-    script.discard({}),
-    script.wait(5 * delay),
-    script.releaseAll,
-    script.restart('c'),
-    ...lab.expectDecided('c committed t1 and has since restarted', ['c', 'p1', 'p2'], 't1', 60, 'commit'),
+    lab.assumeCommit('c', 't1', 10),
+    crash('c'),
+    discard({}),
+    wait(5 * delay),
+    heal('late'),
+    restart('c'),
+    lab.expectDecided('c committed t1 and has since restarted', ['c', 'p1', 'p2'], 't1', 60, 'commit'),
   ],
 });
 
@@ -133,11 +134,10 @@ const questionsAfterRestart = recovery.scenario({
   id: 'questions-after-restart',
   title: 'decisions are lost at first; copies of the first vote and inquiry reach a restarted coordinator',
   ...withLateCopies('yours', [
-    script.wait(5 * delay),
+    wait(5 * delay),
     lab.begins('t2', { p1: [lab.add('p1.a', 1)] }),
-    script.wait(10 * delay),
-    script.crash('c'),
-    script.restart('c'),
+    wait(10 * delay),
+    reboot('c'),
   ]),
 });
 

@@ -135,7 +135,7 @@ function shareOf(cost: Cost, { node, type }: Charge): number {
   return yes * commit;
 }
 
-/** The first that exceeds its share. The one that exceeds the total is often needed. */
+/** The first that exceeds its share. The one that exceeds the total is often a necessary one that comes later. */
 const needlessAmong = (cost: Cost, charges: readonly Charge[]): Charge | undefined =>
   charges.find((charge, index) => {
     const earlier = charges.slice(0, index).filter(({ node, type }) => node === charge.node && type === charge.type);

@@ -1,5 +1,5 @@
 /** The checks of part B. */
-import { lessonStep, script, times, typed } from '#course';
+import { filters, lessonStep, times, typed } from '#course';
 import * as lab from '../index.ts';
 import {
   answers,
@@ -9,10 +9,7 @@ import {
   hasBalance,
   inquires,
   LATER,
-  lose,
   mixed,
-  must,
-  mustNot,
   noDecisions,
   noInquiries,
   noVotes,
@@ -22,16 +19,13 @@ import {
   refuse,
   reports,
   SOON,
-  slow,
   transfer,
-  twice,
   votes,
 } from './common.ts';
 import { forcesAtMost, recordsItsWork, recordsTheAbort } from './rules.ts';
 
+const { expect, hold, never, output, release, sends, sendsMatching, status, wait } = typed<lab.CommitTypes>().script;
 const { add, begins, decides, delay, read } = lab;
-const { expect, hold, never, output, release, sends, wait } = script;
-const { sendsMatching, status } = typed<lab.CommitTypes>().script;
 
 /** Only the node `own` is yours. The tests play the others, with this timeout in ms. */
 const amongPlayed = (own: 'c' | 'p1', timeout: number) =>
@@ -59,8 +53,9 @@ export const commitChecks = [
     bank(
       'The shape of each status',
       ['p1', 'c'].map((node) =>
-        must(
+        expect(
           status(node, ({ tx, locks }) => isEmpty(tx) && isEmpty(locks)),
+          SOON,
           `${node} should start with a status that lists no transactions or locks.`,
         ),
       ),
@@ -68,8 +63,9 @@ export const commitChecks = [
     bank(
       'Starting without the balances',
       [
-        must(
+        expect(
           status('p1', { balances: { ann: 70, bob: 0 } }),
+          SOON,
           "p1's status should show the balances in its options: 70 for ann, and 0 for bob.",
         ),
       ],
@@ -81,8 +77,9 @@ export const commitChecks = [
       hold({}),
       mixed,
       Object.entries({ p1: payAndRead, p2: [add('p2.a', 30)], p3: [read('p3.a')] }).map(([to, work]) =>
-        must(
+        expect(
           sends('c', to, { type: 'prepare', tx: 't1', work }),
+          SOON,
           `c should send ${to} a \`prepare\` with that participant's own ops.`,
         ),
       ),
@@ -90,14 +87,15 @@ export const commitChecks = [
     bank('Asking every participant', [
       hold({}),
       transfer,
-      both.map((to) => must(sendsMatching({ to }), `c should send ${to} a prepare.`)),
-      mustNot(sendsMatching({ from: 'c' }), 'Only p1 and p2 have work, so c should send just two messages.'),
+      both.map((to) => expect(sendsMatching({ to }), SOON, `c should send ${to} a prepare.`)),
+      never(sendsMatching({ from: 'c' }), SOON, 'Only p1 and p2 have work, so c should send just two messages.'),
     ]),
     bank('Listing the wrong writers', [
       hold({}),
       begins('t1', { p1: [read('p1.b'), add('p1.a', -1)], p2: [read('p2.a')], p3: [add('p3.a', 0)] }),
-      mustNot(
+      never(
         sendsMatching({ type: 'prepare', where: ({ writers = [] }) => writers.toSorted().join() !== 'p1,p3' }),
+        SOON,
         'p1 and p3 have an add, so every prepare should list exactly those two as writers.',
       ),
     ]),
@@ -108,8 +106,8 @@ export const commitChecks = [
       transfer,
       votes('t1', 'yes', 'p1.a has enough money'),
       atP1('t2', read('p1.b')),
-      must(sendsMatching({ from: 'p1', to: 'c', type: 'vote' }), 'p1 should vote on t2.'),
-      mustNot(sendsMatching({ from: 'p1' }), 'p1 should vote only once on each prepare.'),
+      expect(sendsMatching({ from: 'p1', to: 'c', type: 'vote' }), SOON, 'p1 should vote on t2.'),
+      never(sendsMatching({ from: 'p1' }), SOON, 'p1 should vote only once on each prepare.'),
     ]),
     bank('The three votes', [
       noVotes,
@@ -134,26 +132,28 @@ export const commitChecks = [
         atP1('t2', read('p1.b')),
         votes('t2', 'read-only', 'Its work only reads 100 in p1.b', { 'p1.b': 100 }),
       ],
-      { rules: [lab.trueBalances] },
+      { properties: [lab.trueBalances] },
     ),
     bank('The three votes', [
       noVotes,
       atP1('t1', read('p1.b'), add('p1.a', -500)),
-      mustNot(
+      never(
         sendsMatching({ from: 'p1', where: (it) => it.vote !== 'no' || !isEmpty(it.read) }),
+        SOON,
         'p1 cannot pay, so it should send only a no, with `read: {}`.',
       ),
     ]),
     bank('Voting yes without a forced record', [noVotes, transfer, wait(SOON)], {
-      rules: [lab.yesIsRecorded, recordsItsWork],
+      properties: [lab.yesIsRecorded, recordsItsWork],
     }),
     bank(
       'Locking the wrong accounts',
       [
         noVotes,
         mixed,
-        must(
+        expect(
           status('p1', { tx: { t1: 'prepared' }, locks: { 'p1.a': 't1', 'p1.b': 't1' } }),
+          SOON,
           "p1's status should show t1 as prepared, and both p1.a and p1.b as locked by it.",
         ),
         atP1('t2', add('p1', 1), add('p1.b', 1)),
@@ -163,7 +163,7 @@ export const commitChecks = [
         atP1('t4', add('p1', 1)),
         votes('t4', 'yes', 'Its account is not locked'),
       ],
-      { rules: [lab.trueStatus] },
+      { properties: [lab.trueStatus] },
     ),
     bank(
       'Votes that leave no trace',
@@ -171,11 +171,11 @@ export const commitChecks = [
         noVotes,
         atP1('t1', add('p1.a', 1), add('p1.b', -500)),
         atP1('t2', read('p1')),
-        mustNot(output('p1'), 'p1 should output nothing for a no or a read-only vote.'),
+        never(output('p1'), SOON, 'p1 should output nothing for a no or a read-only vote.'),
         atP1('t3', add('p1.a', 1), add('p1.b', 1), add('p1', 1)),
         votes('t3', 'yes', 'Neither t1 nor t2 may hold a lock'),
       ],
-      { rules: [forcesAtMost('p1', 1, 'p1 should force one record for a yes, and none for other votes.')] },
+      { properties: [forcesAtMost('p1', 1, 'p1 should force one record for a yes, and none for other votes.')] },
     ),
     bank(
       'Treating a duplicate prepare as new',
@@ -187,8 +187,8 @@ export const commitChecks = [
         ),
       ],
       {
-        filters: [twice({ type: 'prepare' }, 2)],
-        rules: [forcesAtMost('p1', 1, 'p1 should not record a duplicate prepare again.')],
+        filters: [filters.duplicate({ type: 'prepare' }, 2)],
+        properties: [forcesAtMost('p1', 1, 'p1 should not record a duplicate prepare again.')],
       },
     ),
   ]),
@@ -207,22 +207,24 @@ export const commitChecks = [
     ...['p2', 'p3'].map((to) =>
       bank(
         'Counting votes rather than voters',
-        [mixed, mustNot(decides('c', 't1', 'commit'), `${to} has not voted, so c should not commit.`)],
-        { filters: [lose({ to }), twice({ type: 'vote' }, 1)] },
+        [mixed, never(decides('c', 't1', 'commit'), SOON, `${to} has not voted, so c should not commit.`)],
+        { filters: [filters.drop({ to }), filters.duplicate({ type: 'vote' }, 1)] },
       ),
     ),
     bank('Announcing a commit that is not on disk', [transfer, commits('c'), atP1('t2', add('p1.b', 1)), wait(SOON)], {
       filters: [noDecisions],
-      rules: [lab.commitIsRecorded],
+      properties: [lab.commitIsRecorded],
     }),
     bank('Readers and reads', [
       mixed,
-      must(
+      expect(
         output('c', { outcome: 'commit', read: { 'p1.b': 100, 'p3.a': 100 } }),
+        SOON,
         'c should output the commit with the reads of both p1 and p3.',
       ),
-      mustNot(
+      never(
         sendsMatching({ to: ['p3', 'p4'], type: 'decision' }),
+        SOON,
         'c should send the commit only to the writers, p1 and p2.',
       ),
     ]),
@@ -230,12 +232,13 @@ export const commitChecks = [
       'Readers and reads',
       [
         atP1('t1', read('p1.a')),
-        must(
+        expect(
           output('c', { outcome: 'commit', read: { 'p1.a': 100 } }),
+          SOON,
           'The only vote is `read-only`, so c should output a commit with its read.',
         ),
       ],
-      { rules: [forcesAtMost('c', 0, 'There are no writers, so c should force no record.')] },
+      { properties: [forcesAtMost('c', 0, 'There are no writers, so c should force no record.')] },
     ),
     bank(
       'Who hears of an abort',
@@ -243,36 +246,45 @@ export const commitChecks = [
         begins('t1', { ...lab.transfer(500, 'p2.a', 'p1.a'), p3: [read('p3.a')] }),
         reports('c', 'abort', 'p2 votes no'),
         tells('p1', 'abort'),
-        mustNot(
+        never(
           sendsMatching({ to: ['p2', 'p3', 'p4'], type: 'decision' }),
+          SOON,
           'Only p1 holds locks, so c should tell nobody else.',
         ),
       ],
-      { filters: [slow({ from: 'p2' }, 3)], rules: [forcesAtMost('c', 0, 'c should force no record for an abort.')] },
+      {
+        filters: [filters.delay({ from: 'p2' }, 3)],
+        properties: [forcesAtMost('c', 0, 'c should force no record for an abort.')],
+      },
     ),
-    bank('Who hears of an abort', [overdraft, tells('p1', 'abort')], { filters: [slow({ from: 'p1' }, 3)] }),
+    bank('Who hears of an abort', [overdraft, tells('p1', 'abort')], { filters: [filters.delay({ from: 'p1' }, 3)] }),
     bank(
       'Deciding twice',
-      [overdraft, mustNot(decides('c', 't1', 'commit'), "p2 voted no, so p1's late yes should not commit t1.")],
-      { filters: [slow({ from: 'p1' }, 3)] },
+      [overdraft, never(decides('c', 't1', 'commit'), SOON, "p2 voted no, so p1's late yes should not commit t1.")],
+      { filters: [filters.delay({ from: 'p1' }, 3)] },
     ),
     bank('Deciding twice', [transfer, wait(SOON)], {
-      filters: [twice({ type: 'vote' }, 2), noDecisions],
-      rules: [lab.ac2NoReversal, forcesAtMost('c', 1, 'c should record its commit once, however many votes arrive.')],
+      filters: [filters.duplicate({ type: 'vote' }, 2), noDecisions],
+      properties: [
+        lab.ac2NoReversal,
+        forcesAtMost('c', 1, 'c should record its commit once, however many votes arrive.'),
+      ],
     }),
   ]),
   ...lessonStep('B5', 'Time out', 'coordinator.ts', [
     bank('Setting the timer', [transfer, reports('c', 'abort', "p2's vote is missing", LATER), tells('p1', 'abort')], {
-      filters: [lose({ to: 'p2' }), noInquiries],
+      filters: [filters.drop({ to: 'p2' }), noInquiries],
     }),
-    bank('Setting the timer', [transfer, reports('c', 'abort', 'No vote arrives', LATER)], { filters: [lose({})] }),
+    bank('Setting the timer', [transfer, reports('c', 'abort', 'No vote arrives', LATER)], {
+      filters: [filters.drop({})],
+    }),
     bank('How long to wait', [transfer, reports('c', 'commit', 'Δ is 100 ms and both votes arrive within 2Δ', 200)], {
       nodes: withDelay(100),
-      filters: [slow({}, 99)],
+      filters: [filters.delay({}, 99)],
     }),
     bank('How long to wait', [transfer, reports('c', 'abort', 'Δ is 2 ms and no vote arrives within 15Δ', 31)], {
       nodes: withDelay(2),
-      filters: [lose({})],
+      filters: [filters.drop({})],
     }),
     bank(
       'Sharing one timer',
@@ -282,15 +294,16 @@ export const commitChecks = [
         atP1(ODD_ID, read('p1.b')),
         ['t1', ODD_ID].map((tx) => reports('c', 'abort', 'No vote arrives', LATER, tx)),
       ],
-      { filters: [lose({})] },
+      { filters: [filters.drop({})] },
     ),
     bank(
       'Letting a late timer or vote change the decision',
       [
         transfer,
         never(decides('c', 't1', 'abort'), LATER, 'c has committed t1, so it should not abort it.'),
-        mustNot(
+        never(
           sends('c', both, { type: 'decision', outcome: 'abort' }),
+          SOON,
           'c has committed t1, so it should send no abort.',
         ),
       ],
@@ -302,30 +315,34 @@ export const commitChecks = [
         transfer,
         never(decides('c', 't1', 'commit'), LATER + SOON, "p2's vote came after the timeout, so c should not commit."),
       ],
-      { filters: [noInquiries, slow({ from: 'p2' }, LATER)] },
+      { filters: [noInquiries, filters.delay({ from: 'p2' }, LATER)] },
     ),
   ]),
   ...lessonStep('B6', 'Finish', 'participant.ts', [
     bank('Carrying out a commit', [transfer, commits('p1'), hasBalance('p1.a', 70), acknowledges('It has committed')], {
-      rules: [lab.acknowledgesToCoordinator],
+      properties: [lab.acknowledgesToCoordinator],
     }),
     bank(
       'Carrying out a commit',
       [transfer, atP1('t2', add('p1.b', 1), read('p1.b'), add('p1.b', 2)), hasBalance('p1.b', 103), wait(SOON)],
-      { rules: [lab.trueBalances] },
+      { properties: [lab.trueBalances] },
     ),
     bank('Acknowledging a commit that is not on disk', [transfer, acknowledges('It has committed')], {
-      rules: [lab.acknowledgedIsRecorded],
+      properties: [lab.acknowledgedIsRecorded],
     }),
     bank(
       'Carrying out an abort',
       [
         overdraft,
         reports('p1', 'abort', 'c has aborted'),
-        mustNot(sendsMatching({ type: 'acknowledge' }), 'An abort should not be acknowledged.'),
+        never(sendsMatching({ type: 'acknowledge' }), SOON, 'An abort should not be acknowledged.'),
       ],
       {
-        rules: [lab.trueBalances, forcesAtMost('p1', 1, "p1 should write an abort's record lazily."), recordsTheAbort],
+        properties: [
+          lab.trueBalances,
+          forcesAtMost('p1', 1, "p1 should write an abort's record lazily."),
+          recordsTheAbort,
+        ],
       },
     ),
     ...[1, -500].map((amount) =>
@@ -340,32 +357,35 @@ export const commitChecks = [
           atP1('t3', add('p1', 1)),
           votes('t3', 'no', 't0 still holds its lock'),
         ],
-        { filters: [lose({ type: 'decision', where: lab.isOf('t0') })], rules: [lab.trueStatus, lab.ac2NoReversal] },
+        {
+          filters: [filters.drop({ type: 'decision', where: lab.isOf('t0') })],
+          properties: [lab.trueStatus, lab.ac2NoReversal],
+        },
       ),
     ),
     bank(
       'Mishandling a decision when you are not prepared',
       [transfer, acknowledges('It has committed'), wait(3 * delay), acknowledges('The commit has arrived again')],
-      { filters: [twice({ type: 'decision' }, 3 * delay)], rules: [lab.trueBalances] },
+      { filters: [filters.duplicate({ type: 'decision' }, 3 * delay)], properties: [lab.trueBalances] },
     ),
     bank(
       'Mishandling a decision when you are not prepared',
       [
         begins('t1', { p1: [add('p1.a', -500)], p2: [add('p2.a', -500)] }),
-        mustNot(output('p1'), 'p1 was never prepared, so it should not output `decided`.'),
+        never(output('p1'), SOON, 'p1 was never prepared, so it should not output `decided`.'),
       ],
-      { filters: [slow({ from: 'p1' }, 3)] },
+      { filters: [filters.delay({ from: 'p1' }, 3)] },
     ),
     // The played coordinator forgets the commit, and answers the copy of the vote with an abort.
     bank('Mishandling a decision when you are not prepared', [atP1('t1', add('p1.a', 1)), wait(5 * delay)], {
       nodes: amongPlayed('p1', LATER),
-      filters: [twice({ type: 'vote' }, 4 * delay)],
-      rules: [lab.ac2NoReversal, lab.trueBalances],
+      filters: [filters.duplicate({ type: 'vote' }, 4 * delay)],
+      properties: [lab.ac2NoReversal, lab.trueBalances],
     }),
     ...[transfer, overdraft].map((begin) =>
       bank('Preparing a finished transaction again', [begin, wait(2 * SOON)], {
-        filters: [twice({ type: 'prepare' }, SOON)],
-        rules: [lab.sameVoteAgain],
+        filters: [filters.duplicate({ type: 'prepare' }, SOON)],
+        properties: [lab.sameVoteAgain],
       }),
     ),
   ]),
@@ -375,7 +395,7 @@ export const commitChecks = [
       [
         noVotes,
         refuse('p1'),
-        mustNot(sendsMatching({ from: 'p1' }), 'p1 should send nothing until the prepare arrives.'),
+        never(sendsMatching({ from: 'p1' }), SOON, 'p1 should send nothing until the prepare arrives.'),
         refuse('p1', 't2'),
         transfer,
         times(2, () => votes('t1', 'no', 'It was asked to refuse')),
@@ -384,7 +404,7 @@ export const commitChecks = [
         atP1('t3', add('p1.a', 1)),
         votes('t3', 'yes', 'Only t1 and t2 were refused'),
       ],
-      { filters: [twice({ type: 'prepare' }, 2)] },
+      { filters: [filters.duplicate({ type: 'prepare' }, 2)] },
     ),
     bank(
       'Taking back a yes',
@@ -397,13 +417,13 @@ export const commitChecks = [
         refuse('p1'),
       ],
       {
-        filters: [twice({ type: 'prepare' }, 4), slow({ type: 'vote' }, SOON)],
-        rules: [...lab.guarantees, lab.trueStatus],
+        filters: [filters.duplicate({ type: 'prepare' }, 4), filters.delay({ type: 'vote' }, SOON)],
+        properties: [...lab.guarantees, lab.trueStatus],
       },
     ),
     bank('Taking back a yes', [transfer, commits('p1'), refuse('p1'), wait(SOON)], {
-      filters: [twice({ type: 'prepare' }, SOON)],
-      rules: [lab.sameVoteAgain],
+      filters: [filters.duplicate({ type: 'prepare' }, SOON)],
+      properties: [lab.sameVoteAgain],
     }),
     // Another design votes yes, and its coordinator answers that with the abort.
     bank(
@@ -414,7 +434,7 @@ export const commitChecks = [
         atP1('t2', add('p1.a', 1)),
         votes('t2', 'yes', 't1 was aborted and should hold no lock'),
       ],
-      { filters: [slow({ to: 'p1', type: 'prepare', nth: 1 }, SOON)] },
+      { filters: [filters.delay({ to: 'p1', type: 'prepare', nth: 1 }, SOON)] },
     ),
   ]),
   ...lessonStep('B8', 'Inquire', 'participant.ts', [
@@ -437,7 +457,7 @@ export const commitChecks = [
           'Δ is 100 ms, and the decision arrives within 3Δ of each vote, so nobody should ask, before or after it.',
         ),
       ],
-      { nodes: withDelay(100), filters: [slow({ to: 'p1', type: 'prepare' }, 1), slow({}, 95)] },
+      { nodes: withDelay(100), filters: [filters.delay({ to: 'p1', type: 'prepare' }, 1), filters.delay({}, 95)] },
     ),
     bank('What the coordinator answers', [transfer, answers('c', 'commit', 'c has committed')], {
       filters: [noDecisions, onlyAsksCoordinator],
@@ -447,22 +467,22 @@ export const commitChecks = [
     }),
     bank('Giving an outcome while collecting votes', [begins('t1', lab.transfer(0, 's1.a', 's2.a')), wait(2 * delay)], {
       nodes: amongPlayed('c', 8),
-      filters: [slow({ to: 's2', type: 'prepare' }, delay), lose({ type: 'acknowledge' })],
-      rules: [lab.ac1Agreement, lab.ac3AllVotedYes],
+      filters: [filters.delay({ to: 's2', type: 'prepare' }, delay), filters.drop({ type: 'acknowledge' })],
+      properties: [lab.ac1Agreement, lab.ac3AllVotedYes],
     }),
     bank(
       'Acting on an answer',
       [transfer, reports('p1', 'commit', 'c answers `commit`', LATER), hasBalance('p1.a', 70), wait(4 * delay)],
-      { filters: [noDecisions, onlyAsksCoordinator], rules: [lab.acknowledgedIsRecorded, lab.trueStatus] },
+      { filters: [noDecisions, onlyAsksCoordinator], properties: [lab.acknowledgedIsRecorded, lab.trueStatus] },
     ),
     bank('Acting on an answer', [overdraft, reports('p1', 'abort', 'c answers `abort`', LATER)], {
       filters: [noDecisions, onlyAsksCoordinator],
-      rules: [lab.trueBalances, lab.trueStatus],
+      properties: [lab.trueBalances, lab.trueStatus],
     }),
     bank('Acting on an answer', [atP1('t1', add('p1.a', 1)), wait(2 * LATER)], {
       nodes: amongPlayed('p1', LATER),
-      filters: [noDecisions, twice({ type: 'inquire' }, 4 * delay)],
-      rules: [lab.ac2NoReversal, lab.trueBalances],
+      filters: [noDecisions, filters.duplicate({ type: 'inquire' }, 4 * delay)],
+      properties: [lab.ac2NoReversal, lab.trueBalances],
     }),
     bank(
       'Giving up while in doubt',
@@ -471,7 +491,7 @@ export const commitChecks = [
         never(output('p1'), LATER, 'c has only answered `uncertain`, so p1 should not decide.'),
         times(2, () => inquires('c')),
       ],
-      { nodes: amongPlayed('p1', 4 * LATER), filters: [lose({ to: 's1' })] },
+      { nodes: amongPlayed('p1', 4 * LATER), filters: [filters.drop({ to: 's1' })] },
     ),
   ]),
   ...lessonStep('B9', 'Resend and forget', 'coordinator.ts', [
@@ -487,9 +507,9 @@ export const commitChecks = [
               `No acknowledgement arrives, so c should keep sending ${to} the commit.`,
             ),
           ),
-        ).flat(),
+        ),
       ],
-      { filters: [lose({ type: 'acknowledge' })] },
+      { filters: [filters.drop({ type: 'acknowledge' })] },
     ),
     bank(
       'When to stop',
@@ -502,7 +522,7 @@ export const commitChecks = [
           'Both writers acknowledge the commit, so c should not send it again.',
         ),
       ],
-      { filters: [twice({ type: 'acknowledge' }, 2)] },
+      { filters: [filters.duplicate({ type: 'acknowledge' }, 2)] },
     ),
     bank(
       'When to stop',
@@ -527,10 +547,15 @@ export const commitChecks = [
         answers('c', 'commit', 'Only p2 has acknowledged the commit'),
         tells('p1', 'commit', 2 * LATER),
       ],
-      { filters: [lose({ to: 'p1', type: ['decision', 'answer'] }), twice({ type: 'acknowledge' }, 1)] },
+      {
+        filters: [
+          filters.drop({ to: 'p1', type: ['decision', 'answer'] }),
+          filters.duplicate({ type: 'acknowledge' }, 1),
+        ],
+      },
     ),
     bank('Forcing the end record', [transfer, wait(4 * delay)], {
-      rules: [forcesAtMost('c', 1, 'c should force only the commit record.')],
+      properties: [forcesAtMost('c', 1, 'c should force only the commit record.')],
     }),
   ]),
 ];

@@ -1,19 +1,9 @@
 /** The world, transactions and expectations that the checks of parts B and C share. */
-import {
-  type AnyProperty,
-  expectations,
-  type MessageFilter,
-  type NestedScript,
-  type NodePlan,
-  script,
-  typed,
-  withHint,
-} from '#course';
+import { type AnyProperty, filters, type MessageFilter, type NodePlan, type Script, typed, withHint } from '#course';
 import * as lab from '../index.ts';
 
+const { ask, expect, hold, sends, status, wait } = typed<lab.CommitTypes>().script;
 const { add, begins, decides, delay, read } = lab;
-const { ask, expect, hold, sends, wait } = script;
-const { status } = typed<lab.CommitTypes>().script;
 
 /** In ms. A message takes 1 ms, so this is enough for several of them, but not for a timeout. */
 export const SOON = 6;
@@ -24,32 +14,22 @@ interface Setting {
   /** Default: your coordinator c, and your participants p1 to p4. */
   readonly nodes?: readonly NodePlan[];
   readonly filters?: readonly MessageFilter[];
-  readonly rules?: readonly AnyProperty[];
+  readonly properties?: readonly AnyProperty[];
 }
 
 const protocol = { ...lab.commitProtocol, roles: lab.playedProtocol.roles };
+/** `hint`: the title of the hint that a student gets if the check fails. */
 export const bank = (
-  subject: string,
-  script: NestedScript,
-  { nodes = lab.bank(4), filters = [], rules = [] }: Setting = {},
+  hint: string,
+  instructions: Script,
+  { nodes = lab.bank(4), filters = [], properties = [] }: Setting = {},
 ) =>
-  withHint(subject, {
+  withHint(hint, {
     protocol,
     world: { plan: { nodes, network: { delay: 1, filters }, until: 300 * delay } },
-    properties: rules,
-    script: script.flat(),
+    properties,
+    script: instructions,
   });
-
-type Match = Omit<MessageFilter, 'then'>;
-export const lose = (match: Match): MessageFilter => ({ ...match, then: { kind: 'drop' } });
-export const slow = (match: Match, ms: number): MessageFilter => ({ ...match, then: { kind: 'deliver', delay: ms } });
-/** A copy arrives this many ms after the original. */
-export const twice = (match: Match, ms: number): MessageFilter => ({
-  ...match,
-  then: { kind: 'duplicate', copies: 1, spread: ms },
-});
-
-export const { must, mustNot } = expectations(SOON);
 
 export const both = ['p1', 'p2'];
 export const transfer = begins('t1', lab.transfer(30, 'p1.a', 'p2.a'));
@@ -61,7 +41,11 @@ export const payAndRead = [add('p1.a', -30), read('p1.b')];
 export const mixed = begins('t1', { p1: payAndRead, p2: [add('p2.a', 30)], p3: [read('p3.a')] });
 
 export const votes = (tx: string, vote: lab.Vote, why: string, reads: lab.Balances = {}) =>
-  must(sends('p1', 'c', { type: 'vote', tx, vote, read: reads }), `${why}, so p1 should vote ${vote} on ${tx}.`);
+  expect(
+    sends('p1', 'c', { type: 'vote', tx, vote, read: reads }),
+    SOON,
+    `${why}, so p1 should vote ${vote} on ${tx}.`,
+  );
 export const reports = (node: string, outcome: lab.Outcome, why: string, within = SOON, tx = 't1') =>
   expect(decides(node, tx, outcome), within, `${why}, so ${node} should output the ${outcome} of ${tx}.`);
 export const inquires = (to: string, tx = 't1') =>
@@ -77,10 +61,10 @@ export const answers = (from: string, outcome: string, why: string) =>
     `${why}, so ${from} should answer p1's inquiry with \`${outcome}\`.`,
   );
 export const hasBalance = (account: string, amount: number) =>
-  must(status('p1', { balances: { [account]: amount } }), `p1's status should show ${amount} in ${account}.`);
+  expect(status('p1', { balances: { [account]: amount } }), SOON, `p1's status should show ${amount} in ${account}.`);
 export const refuse = (node: string, tx = 't1') => [ask(node, { type: 'refuse', tx }), wait(1)];
 export const noVotes = hold({ type: 'vote' });
-export const noDecisions = lose({ type: 'decision' });
-export const noInquiries = lose({ type: 'inquire' });
+export const noDecisions = filters.drop({ type: 'decision' });
+export const noInquiries = filters.drop({ type: 'inquire' });
 /** From step C2 on, a participant could learn the outcome from another. */
-export const onlyAsksCoordinator = lose({ type: 'inquire', to: [...both, 's1'] });
+export const onlyAsksCoordinator = filters.drop({ type: 'inquire', to: [...both, 's1'] });

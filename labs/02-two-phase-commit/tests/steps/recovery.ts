@@ -1,5 +1,5 @@
 /** The checks of part C. */
-import { lessonStep, script, times, typed } from '#course';
+import { filters, lessonStep, times, typed } from '#course';
 import * as lab from '../index.ts';
 import {
   answers,
@@ -8,10 +8,7 @@ import {
   hasBalance,
   inquires,
   LATER,
-  lose,
   mixed,
-  must,
-  mustNot,
   noDecisions,
   noInquiries,
   noVotes,
@@ -21,20 +18,17 @@ import {
   reports,
   SOON,
   transfer,
-  twice,
   votes,
 } from './common.ts';
 import { resumesResending } from './rules.ts';
 
+const { crash, expect, hold, never, reboot, release, sends, sendsMatching, status, wait } =
+  typed<lab.CommitTypes>().script;
 const { add, begins, delay, read } = lab;
-const { crash, hold, never, release, restart, sends, wait } = script;
-const { sendsMatching, status } = typed<lab.CommitTypes>().script;
-
-const reboot = (node: string) => [crash(node), restart(node), wait(1)];
 
 const threeWriters = begins('t1', lab.transfer(30, 'p2.a', 'p1.a', 'p3.a'));
 /** p1 gets its prepare, and nothing else from c. */
-const p1CutOff = lose({ from: 'c', to: 'p1', type: ['decision', 'answer'] });
+const p1CutOff = filters.drop({ from: 'c', to: 'p1', type: ['decision', 'answer'] });
 /** c crashes while p2's prepare is held back. */
 const halfBegun = [hold({ from: 'c', to: 'p2' }), transfer, wait(SOON), crash('c')];
 const refuses = answers('p2', 'abort', 'p2 has not voted yes');
@@ -48,14 +42,22 @@ export const recoveryChecks = [
         mixed,
         wait(3),
         reboot('p1'),
-        must(status('p1', { tx: { t1: 'prepared' } }), "After the restart, p1's status should show t1 as prepared."),
+        wait(1),
+        expect(
+          status('p1', { tx: { t1: 'prepared' } }),
+          SOON,
+          "After the restart, p1's status should show t1 as prepared.",
+        ),
         votes('t1', 'yes', 'The prepare has arrived again, and needs the same reads', { 'p1.b': 100 }),
         atP1('t2', add('p1.b', 1)),
         votes('t2', 'no', 't1 locked p1.b before the crash'),
         release({}),
         hasBalance('p1.a', 70),
       ],
-      { filters: [noInquiries, twice({ type: 'prepare' }, SOON)], rules: [lab.trueStatus, lab.trueBalances] },
+      {
+        filters: [noInquiries, filters.duplicate({ type: 'prepare' }, SOON)],
+        properties: [lab.trueStatus, lab.trueBalances],
+      },
     ),
     bank(
       'Replaying outcomes',
@@ -67,14 +69,18 @@ export const recoveryChecks = [
         atP1('t3', add('p1.a', -5)),
         wait(4 * delay),
         times(2, () => [
-          ...reboot('p1'),
+          reboot('p1'),
+          wait(1),
           hasBalance('p1.a', 65),
           reports('p1', 'abort', 'It is in the log'),
           reports('p1', 'commit', 'It is in the log', SOON, 't3'),
-        ]).flat(),
+        ]),
         wait(4 * delay),
       ],
-      { filters: [twice({ type: 'prepare' }, 7 * delay), noInquiries], rules: [lab.trueStatus, lab.sameVoteAgain] },
+      {
+        filters: [filters.duplicate({ type: 'prepare' }, 7 * delay), noInquiries],
+        properties: [lab.trueStatus, lab.sameVoteAgain],
+      },
     ),
     bank(
       'Not asking after a restart',
@@ -83,7 +89,8 @@ export const recoveryChecks = [
         atP1('t2', add('p1.b', 1)),
         wait(SOON),
         reboot('p1'),
-        times(2, () => [inquires('c'), inquires('c', 't2')]).flat(),
+        wait(1),
+        times(2, () => [inquires('c'), inquires('c', 't2')]),
       ],
       { filters: [noDecisions, noInquiries] },
     ),
@@ -95,7 +102,9 @@ export const recoveryChecks = [
         atP1('t2', add('p1.b', 1)),
         wait(SOON),
         reboot('c'),
+        wait(1),
         reboot('c'),
+        wait(1),
         ['t1', 't2'].map((tx) => reports('c', 'commit', 'Its log has the commit and no end', SOON, tx)),
         answers('c', 'commit', 'It committed before the crash'),
       ],
@@ -108,11 +117,12 @@ export const recoveryChecks = [
         transfer,
         wait(SOON),
         reboot('c'),
+        wait(1),
         wait(LATER),
         release({ to: 'c' }),
         answers('c', 'commit', 'Only p2 has acknowledged the commit'),
       ],
-      { filters: [lose({ to: 'p1', type: 'decision' })] },
+      { filters: [filters.drop({ to: 'p1', type: 'decision' })] },
     ),
     bank(
       'Recovering the coordinator',
@@ -120,9 +130,11 @@ export const recoveryChecks = [
         transfer,
         wait(4 * delay),
         reboot('c'),
+        wait(1),
         atP1('t2', add('p1.b', 1)),
         wait(4 * delay),
         reboot('c'),
+        wait(1),
         wait(LATER),
         atP1('t3', read('p1.a')),
         never(
@@ -131,19 +143,19 @@ export const recoveryChecks = [
           'Every commit has been acknowledged, so c should have stopped sending decisions.',
         ),
       ],
-      { rules: [lab.ac2NoReversal] },
+      { properties: [lab.ac2NoReversal] },
     ),
-    bank('Reporting reads that were lost', [mixed, wait(SOON), reboot('c')], {
+    bank('Reporting reads that were lost', [mixed, wait(SOON), reboot('c'), wait(1)], {
       filters: [noDecisions],
-      rules: [lab.allReadsOrNone],
+      properties: [lab.allReadsOrNone],
     }),
-    bank('Recovering the coordinator', [transfer, wait(2 * LATER), reboot('c'), wait(2 * LATER)], {
-      filters: [lose({ type: 'acknowledge' })],
-      rules: [resumesResending],
+    bank('Recovering the coordinator', [transfer, wait(2 * LATER), reboot('c'), wait(1), wait(2 * LATER)], {
+      filters: [filters.drop({ type: 'acknowledge' })],
+      properties: [resumesResending],
     }),
   ]),
   ...lessonStep('C2', 'Ask around', 'participant.ts', [
-    bank('Whom to ask, and when', [threeWriters, times(3, () => ['p2', 'p3', 'c'].map((to) => inquires(to))).flat()], {
+    bank('Whom to ask, and when', [threeWriters, times(3, () => ['p2', 'p3', 'c'].map((to) => inquires(to)))], {
       filters: [noDecisions, noInquiries],
     }),
     bank(
@@ -158,9 +170,11 @@ export const recoveryChecks = [
       ],
       { filters: [noDecisions, noInquiries] },
     ),
-    bank('Losing the writers in a crash', [threeWriters, wait(SOON), reboot('p1'), inquires('p2'), inquires('p3')], {
-      filters: [noDecisions, noInquiries],
-    }),
+    bank(
+      'Losing the writers in a crash',
+      [threeWriters, wait(SOON), reboot('p1'), wait(1), inquires('p2'), inquires('p3')],
+      { filters: [noDecisions, noInquiries] },
+    ),
   ]),
   ...lessonStep('C3', 'Answer other participants', 'participant.ts', [
     bank(
@@ -169,11 +183,11 @@ export const recoveryChecks = [
       { filters: [p1CutOff] },
     ),
     bank('Passing on an outcome', [refuse('p3'), threeWriters, answers('p2', 'abort', 'p2 has aborted')], {
-      filters: [p1CutOff, lose({ to: 'p3', type: 'inquire' })],
+      filters: [p1CutOff, filters.drop({ to: 'p3', type: 'inquire' })],
     }),
     bank('Where the acknowledgement goes', [transfer, wait(2 * LATER)], {
       filters: [p1CutOff],
-      rules: [lab.acknowledgesToCoordinator],
+      properties: [lab.acknowledgesToCoordinator],
     }),
     bank(
       'Answering abort while in doubt',
@@ -188,17 +202,18 @@ export const recoveryChecks = [
       { filters: [noDecisions] },
     ),
     bank('If you have not voted yes', [halfBegun, refuses, reports('p1', 'abort', 'p2 has answered')]),
-    ...[halfBegun, [...refuse('p2'), ...halfBegun], [noVotes, overdraft, wait(SOON), crash('c')]].map((start) =>
-      bank('Refusing without a forced record', [start, refuses], { rules: [lab.refusalIsRecorded] }),
+    ...[halfBegun, [refuse('p2'), halfBegun], [noVotes, overdraft, wait(SOON), crash('c')]].map((start) =>
+      bank('Refusing without a forced record', [start, refuses], { properties: [lab.refusalIsRecorded] }),
     ),
-    ...[[], reboot('p2')].map((meanwhile) =>
+    ...[[], [reboot('p2'), wait(1)]].map((meanwhile) =>
       bank('If you have not voted yes', [
         halfBegun,
         refuses,
         meanwhile,
         release({}),
-        mustNot(
+        never(
           sends('p2', 'c', { type: 'vote', vote: 'yes' }),
+          SOON,
           'p2 has answered `abort`, so it should never vote yes on t1.',
         ),
       ]),

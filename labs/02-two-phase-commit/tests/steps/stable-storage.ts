@@ -1,36 +1,28 @@
 /** The checks of part A. */
-import { type AnyProperty, type Instruction, lessonStep, type NestedScript, script, times, withHint } from '#course';
+import { type AnyProperty, lessonStep, type Script, script, times, withHint } from '#course';
 import * as lab from '../index.ts';
 import { dataWritten } from './rules.ts';
 
-const { ask, crash, expect, never, output, restart, wait } = script;
+const { ask, crashInside, expect, never, output, reboot, restart, status, wait } = script;
+const { decay, diskOutcomes, revive, roundTrip } = lab;
 
-const reboot = (node: string) => [crash(node), restart(node), wait(1)];
+interface Setting {
+  readonly properties?: readonly AnyProperty[];
+  readonly softReads?: number;
+  readonly badWrites?: number;
+}
 
 /** Three pages, whose only faults are those in the script. */
-const disks = (
-  subject: string,
-  script: NestedScript,
-  rules: AnyProperty[] = [],
-  bounds = { softReads: 4, badWrites: 2 },
-) =>
-  withHint(subject, {
+const disks = (hint: string, instructions: Script, { properties = [], softReads = 4, badWrites = 2 }: Setting = {}) =>
+  withHint(hint, {
     protocol: lab.stableProtocol,
-    world: { plan: { nodes: [lab.storage({ pairs: 3, ...bounds })], network: { delay: 1 }, until: 500 } },
-    properties: [lab.bothCopiesWritten, lab.oneCopyAtATime, dataWritten, lab.answeredAtOnce, ...rules],
-    script: script.flat(),
+    world: { plan: { nodes: [lab.storage({ pairs: 3, softReads, badWrites })], network: { delay: 1 }, until: 500 } },
+    properties: [lab.bothCopiesWritten, lab.oneCopyAtATime, dataWritten, lab.answeredAtOnce, ...properties],
+    script: instructions,
   });
 
 const copies = [0, 1] as const;
-const decay = (copy: 0 | 1, page = 1): Instruction => ({ kind: 'decay', node: 'd1', copy, page });
 const disaster = (page = 1) => copies.map((copy) => decay(copy, page));
-/** What the next puts do, and which of the next gets of a good copy look bad. */
-const faults = (puts: readonly ('good' | 'null' | 'bad')[], softGets: boolean[] = []): Instruction => ({
-  kind: 'disk-outcomes',
-  node: 'd1',
-  puts,
-  softGets,
-});
 const threeSoft = [true, true, true];
 const put = (id: string, data: string, page = 1) => [
   ask('d1', lab.put(id, page, data)),
@@ -54,7 +46,7 @@ const cleans = (id: string) => [
 ];
 const listsLost = (...pages: number[]) =>
   expect(
-    script.status('d1', (it) => Object(it).lost.toSorted().join() === pages.join()),
+    status('d1', (it) => Object(it).lost.toSorted().join() === pages.join()),
     1,
     `d1's status should now show \`lost: [${pages.join(', ')}]\`.`,
   );
@@ -63,36 +55,40 @@ const repairedInTime = 'd1 had `cleanupEvery` ms to repair one copy before the o
 
 export const storageChecks = [
   ...lessonStep('A1', 'Stable put', 'stable-storage.ts', [
-    disks('The order of a put', [put('r1', 'apple', 2), put('r2', 'pear'), decay(1), put('r3', 'pear')]),
-    disks('Giving up too early', [faults(['bad', 'bad', 'bad', 'good', 'bad', 'bad', 'bad']), put('r1', 'apple')], [], {
-      softReads: 2,
-      badWrites: 4,
-    }),
+    disks('The order of a put', [put('r1', 'apple', 2), put('r2', 'pear'), decay(1, 1), put('r3', 'pear')]),
+    disks(
+      'Giving up too early',
+      [diskOutcomes({ puts: ['bad', 'bad', 'bad', 'good', 'bad', 'bad', 'bad'] }), put('r1', 'apple')],
+      { softReads: 2, badWrites: 4 },
+    ),
     disks('Reading back only the status', [
-      faults(['null']),
+      diskOutcomes({ puts: ['null'] }),
       put('r1', ''),
-      faults(['null', 'good', 'null']),
+      diskOutcomes({ puts: ['null', 'good', 'null'] }),
       put('r2', 'pear'),
     ]),
     // In these checks, a program that writes a good copy again spends its last attempt on a bad write.
-    disks('The two loops', [faults(['good', 'bad']), put('r1', '')]),
-    disks('Believing a read that looks bad', [faults(['good', 'bad'], threeSoft), put('r1', 'apple')]),
+    disks('The two loops', [diskOutcomes({ puts: ['good', 'bad'] }), put('r1', '')]),
+    disks('Believing a read that looks bad', [
+      diskOutcomes({ puts: ['good', 'bad'], softGets: threeSoft }),
+      put('r1', 'apple'),
+    ]),
   ]),
   ...lessonStep('A2', 'Stable get', 'stable-storage.ts', [
     ...copies.map((copy) =>
       disks('Reading either copy', [
         put('r1', 'apple'),
         finds('r2', 'apple', 'Page 1 was put'),
-        decay(copy),
+        decay(copy, 1),
         finds('r3', 'apple', `Only copy ${copy} has decayed`),
-        faults([], threeSoft),
+        diskOutcomes({ softGets: threeSoft }),
         finds('r4', 'apple', 'A good copy looks bad only three times, and `softReads` is 4'),
       ]),
     ),
     disks('Taking an empty page for a bad one', [
       finds('r1', null, 'Page 1 was never written'),
       put('r2', ''),
-      decay(1),
+      decay(1, 1),
       finds('r3', '', 'Copy 0 holds the empty string'),
     ]),
     disks('When both are bad', [put('r1', 'apple'), disaster(), isLost('r2')]),
@@ -118,33 +114,33 @@ export const storageChecks = [
           put('r1', 'apple', 0),
           put('r2', ''),
           times(3, (page) => decay(copy, page)),
-          faults(['null'], threeSoft),
+          diskOutcomes({ puts: ['null'], softGets: threeSoft }),
           cleans('r3'),
           finds('r4', 'apple', 'Page 0 had a good copy', 0),
           finds('r5', '', 'Page 1 had a good copy'),
           decay(copy, 2),
           cleans('r6'),
         ],
-        [lab.cleanBeforeAnswer],
+        { properties: [lab.cleanBeforeAnswer] },
       ),
     ),
     disks(
       'Not cleaning up at the start',
-      [put('r1', 'apple'), decay(0), reboot('d1'), finds('r2', 'apple', 'Copy 1 is good')],
-      [lab.cleanBeforeAnswer],
+      [put('r1', 'apple'), decay(0, 1), reboot('d1'), wait(1), finds('r2', 'apple', 'Copy 1 is good')],
+      { properties: [lab.cleanBeforeAnswer] },
     ),
     disks(
       'Skipping two good copies',
       [
         put('r1', 'apple', 0),
-        { kind: 'crash-inside', node: 'd1', keep: 1, torn: 'old' },
+        crashInside('d1', 1, 'old'),
         ask('d1', lab.put('r2', 1, '')),
         wait(1),
         restart('d1'),
         wait(1),
         cleans('r3'),
       ],
-      [lab.cleanBeforeAnswer],
+      { properties: [lab.cleanBeforeAnswer] },
     ),
     disks(
       'Lost pages',
@@ -155,35 +151,35 @@ export const storageChecks = [
         cleans('r2'),
         listsLost(1),
         isLost('r3'),
-        { kind: 'revive', node: 'd1', copy: 1, page: 1 },
+        revive(1, 1),
         cleans('r4'),
       ],
-      [lab.cleanBeforeAnswer, lab.disastersAreLost, lab.stableValue],
+      { properties: [lab.cleanBeforeAnswer, lab.disastersAreLost, lab.stableValue] },
     ),
   ]),
   ...lessonStep('A4', 'Regular cleanup', 'stable-storage.ts', [
     disks('Starting the timer', [
       put('r1', 'apple'),
-      decay(0),
+      decay(0, 1),
       never(output('d1'), lab.cleanupEvery + 2, 'Nobody asked for this cleanup, so d1 should output nothing.'),
-      decay(1),
+      decay(1, 1),
       finds('r2', 'apple', repairedInTime),
     ]),
     disks('Not setting the timer again', [
       put('r1', 'apple'),
       period,
-      decay(0),
+      decay(0, 1),
       period,
-      decay(1),
+      decay(1, 1),
       period,
-      decay(0),
+      decay(0, 1),
       finds('r2', 'apple', repairedInTime),
     ]),
     disks('Postponing the cleanup with every request', [
       put('r1', 'apple'),
-      decay(0),
-      times(5, (i) => [...put(`p${i}`, 'pear', 0), ...lab.ask(lab.get(`g${i}`, 0)), wait(9)]).flat(),
-      decay(1),
+      decay(0, 1),
+      times(5, (i) => [put(`p${i}`, 'pear', 0), roundTrip(lab.get(`g${i}`, 0)), wait(9)]),
+      decay(1, 1),
       finds('r2', 'apple', repairedInTime),
     ]),
   ]),

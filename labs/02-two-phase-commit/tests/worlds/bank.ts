@@ -1,5 +1,5 @@
 /** Building blocks for the worlds of parts B and C: the bank and its transactions. */
-import { type NodeId, type NodePlan, type PlannedWorld, typed } from '#course';
+import { type NodeId, type NodePlan, type PlannedWorld, times, typed } from '#course';
 import type { Balances, CommitOptions, CoordinatorRequest, Op } from '../../messages.ts';
 import type { CommitTypes } from '../protocol.ts';
 import type { Tx, Work } from '../rules/ledger.ts';
@@ -28,7 +28,7 @@ export function bankOf(accounts: readonly Balances[], delta: number): NodePlan[]
 export function bank(size: number): NodePlan[] {
   const held = (id: string) => ({ [`${id}.a`]: 100, [`${id}.b`]: 100, [id]: 100 });
   return bankOf(
-    Array.from({ length: size }, (_, i) => held(`p${i + 1}`)),
+    times(size, (i) => held(`p${i + 1}`)),
     delay,
   );
 }

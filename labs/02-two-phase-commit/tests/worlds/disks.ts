@@ -7,6 +7,7 @@ import {
   type PlannedWorld,
   sharesOf,
   textsOf,
+  times,
   within,
 } from '#course';
 import type { StableOptions, StableRequest } from '../../messages.ts';
@@ -47,7 +48,7 @@ interface DiskFaults {
 /** Where there are many pages, the first put of each writes a string that is easily mistaken for null. */
 function drawRequests(draw: Draw, pairs: number, span: number) {
   const texts = textsOf(draw, promises.data, 10, (i) => `v${i}`, 'data');
-  const requests = Array.from({ length: 200 }, (_, i) => {
+  const requests = times(200, (i) => {
     const id = `r${i + 1}`;
     const page = draw.integer(0, pairs - 1, 'page', i);
     const kind = draw.chance('kind', i);
@@ -88,7 +89,7 @@ export function served(draw: Draw, has: Mixture, most: DiskFaults): PlannedWorld
   const { requests, firstPuts } = drawRequests(draw, pairs, span);
   const until = span + 2 * every;
   for (let at = span; at < until; at += every / 4) requests.push({ at, node: 'd1', request: get(`late ${at}`, 0) });
-  const struck = Array.from({ length: Math.round(share('disasters')) }, (_, i) => ({
+  const struck = times(Math.round(share('disasters')), (i) => ({
     page: draw.integer(0, pairs - 1, 'disaster page', i),
     at: draw.between(1, span, 'disaster at', i),
   }));
@@ -105,7 +106,7 @@ export function served(draw: Draw, has: Mixture, most: DiskFaults): PlannedWorld
 
 /** Crashes inside handlers. Two in three interrupt a request that arrives at one of the times in `targets`, if any. */
 const crashes = (draw: Draw, count: number, targets: readonly number[], span: number, every: number): Fault[] =>
-  Array.from({ length: count }, (_, i) => ({
+  times(count, (i) => ({
     kind: 'crash',
     node: 'd1',
     at: targets.length > 0 && i % 3 > 0 ? draw.pick(targets, 'target', i) - 0.01 : draw.between(1, span, 'crash at', i),
@@ -115,14 +116,14 @@ const crashes = (draw: Draw, count: number, targets: readonly number[], span: nu
 
 /** Individual copies of pages decay, and some revive. */
 const decays = (draw: Draw, pages: number, count: number, span: number, every: number): Fault[] =>
-  Array.from({ length: count }, (_, i): Fault[] => {
+  times(count, (i): Fault[] => {
     const copy = draw.pick([0, 1] as const, 'decay copy', i);
-    const place = { node: 'd1', copy, page: draw.integer(0, pages - 1, 'decay page', i) };
+    const where = { node: 'd1', copy, page: draw.integer(0, pages - 1, 'decay page', i) };
     const at = draw.between(1, span, 'decay at', i);
     const revives = at + draw.between(0, 1, 'revives after', i) * every;
     const revival: Fault[] =
-      draw.chance('revives', i) < 0.3 && revives < span ? [{ kind: 'revive', at: revives, ...place }] : [];
-    return [{ kind: 'decay', at, ...place }, ...revival];
+      draw.chance('revives', i) < 0.3 && revives < span ? [{ kind: 'revive', at: revives, ...where }] : [];
+    return [{ kind: 'decay', at, ...where }, ...revival];
   }).flat();
 
 /** Both copies of the page decay at the same moment. Later, when it may have been put again, single copies decay. */

@@ -12,13 +12,14 @@ import {
   type PlannedWorld,
   sharesOf,
   textsOf,
+  times,
   within,
 } from '#course';
 import type { Balances, CommitOptions, Op, PlayedOptions } from '../../messages.ts';
 import { isPlayed, patience, settle, type Tx, type Work } from '../rules/ledger.ts';
 import { add, begin, isOf, read } from './bank.ts';
 import { promises, usual } from './domain.ts';
-import { crash, delays, rough } from './storms.ts';
+import { delays, drawCrash, rough } from './storms.ts';
 
 type Manner = Omit<PlayedOptions, keyof CommitOptions>;
 
@@ -37,7 +38,7 @@ export function castOf(
   });
 }
 
-export const playedIds = (count: number): NodeId[] => Array.from({ length: count }, (_, i) => `s${i + 1}`);
+export const playedIds = (count: number): NodeId[] => times(count, (i) => `s${i + 1}`);
 
 function drawAccounts(draw: Draw, has: Mixture): Balances {
   const count = within(draw, { from: 2, to: 16 }, 'accounts');
@@ -47,7 +48,7 @@ function drawAccounts(draw: Draw, has: Mixture): Balances {
   return Object.fromEntries(names.map((name) => [name, within(draw, range, 'opening', name)]));
 }
 
-/** A few ops. Some take exactly the opening balance, or one more. A played participant is only given money. */
+/** A few ops. Some take exactly the opening balance, or one more. A played participant only receives money. */
 function drawOps(draw: Draw, has: Mixture, accounts: Balances, node: NodeId, tx: Tx): Op[] {
   const names = isPlayed(node) ? [`${node}.a`, `${node}.b`] : Object.keys(accounts);
   const onlyReads = has('readers') && draw.chance('only reads', tx, node) < 0.2;
@@ -79,7 +80,7 @@ const gaps = {
 /** Up to two filters for a transaction that begins at `at` ms. A loss may last until the repair. */
 function drawGaps(draw: Draw, tx: Tx, work: Work, at: number, delay: number): MessageFilter[] {
   const participants = Object.keys(work);
-  return Array.from({ length: draw.integer(0, 2, 'gaps', tx) }, (_, i): MessageFilter => {
+  return times(draw.integer(0, 2, 'gaps', tx), (i): MessageFilter => {
     const isAtP1 = 'p1' in work && draw.chance('gap at p1', tx, i) < 0.4;
     const participant = isAtP1 ? 'p1' : draw.pick(participants, 'gap at', tx, i);
     const link =
@@ -162,7 +163,7 @@ export function amongPlayed(draw: Draw, has: Mixture, part: 'B' | 'C'): PlannedW
     ...rough(sharesOf(draw, { lost: 0.15, doubled: 0.3, late: 0.3 }, 0.3), delay),
   ];
   const faults = Array.from({ length: part === 'C' ? within(draw, { from: 1, to: 8 }, 'crashes') : 0 }, (_, i) => ({
-    ...crash(draw, judged, draw.between(1, healAt / delay - 3, 'crash at', i), delay, i),
+    ...drawCrash(draw, judged, draw.between(1, healAt / delay - 3, 'crash at', i), delay, i),
     restartAfter: draw.between(0.01, 2, 'restart after', i) * delay,
   }));
   const isGone = part === 'C' && judged === 'p1' && draw.chance('gone') < 0.4;

@@ -51,7 +51,7 @@ interface Accounts {
 
 function drawAccounts(draw: Draw, each: number, size = within(draw, usual.participants, 'participants')): Accounts {
   const texts = textsOf(draw, promises.accounts, size * each, (i) => `account ${i + 1}`, 'accounts');
-  const names = Array.from({ length: size }, (_, i) => texts.slice(i * each, (i + 1) * each));
+  const names = times(size, (i) => texts.slice(i * each, (i + 1) * each));
   const balances = names.map((mine) =>
     Object.fromEntries(mine.map((account) => [account, within(draw, usual.opening, 'opening', account)])),
   );
@@ -69,8 +69,8 @@ function drawWork(draw: Draw, { names }: Accounts, i: number): Work {
   const work: Record<NodeId, Op[]> = {};
   let sum = 0;
   for (let k = 0; k < taking; k++) {
-    const place = (first + k) % names.length;
-    const accounts = (names[place] ?? []).slice(1);
+    const index = (first + k) % names.length;
+    const accounts = (names[index] ?? []).slice(1);
     const onlyReads = reading || draw.chance('reads', i, k) < 0.2;
     const ops: Op[] = [];
     for (let n = within(draw, usual.ops, 'ops', i, k); n > 0; n--) {
@@ -84,7 +84,7 @@ function drawWork(draw: Draw, { names }: Accounts, i: number): Work {
         ops.push(add(account, amount));
       }
     }
-    work[`p${place + 1}`] = ops;
+    work[`p${index + 1}`] = ops;
   }
   // The last add balances all the others.
   for (const ops of Object.values(work).reverse()) {
@@ -159,7 +159,7 @@ export function busy(draw: Draw, most: FaultMix, { transactions, gone = false }:
     ...crashes(draw, gone ? up : [c, ...up], Math.round(share('crashes')), delay),
     ...cuts(draw, [c, ...up], Math.round(share('cuts')), delay),
     ...pauses(draw, [c, ...up], Math.round(share('pauses')), delay),
-    ...(gone ? [crash(draw, c, goneAt, delay, 'gone')] : []),
+    ...(gone ? [drawCrash(draw, c, goneAt, delay, 'gone')] : []),
   ];
   const network = { delay: delays(delay), filters: rough(share, delay) } as const;
   return {
@@ -218,7 +218,7 @@ export function restarting(draw: Draw): PlannedWorld {
     return [{ to, type: ['decision', 'answer', 'acknowledge'], where: isOf(tx), window, then: { kind: 'drop' } }];
   });
   const faults = ids.map((_, i) => ({
-    ...crash(draw, draw.pick(everybody, 'crash', i), begins(i) + draw.between(1, 4, 'crash at', i), delay, i),
+    ...drawCrash(draw, draw.pick(everybody, 'crash', i), begins(i) + draw.between(1, 4, 'crash at', i), delay, i),
     waitMs: delay,
     restartAfter: delay / 2,
   }));
@@ -297,17 +297,17 @@ export const rough = (share: (kind: 'lost' | 'doubled' | 'late') => number, dela
 ];
 
 /** `at` is in Δ. The crash occurs inside the next handler, if one runs soon. */
-export const crash = (draw: Draw, node: NodeId, at: number, delay: number, key: number | string) =>
+export const drawCrash = (draw: Draw, node: NodeId, at: number, delay: number, key: number | string) =>
   ({ kind: 'crash', node, at: at * delay, u: draw.chance('crash u', key), waitMs: 3 * delay }) as const;
 
 const crashes = (draw: Draw, nodes: readonly NodeId[], count: number, delay: number): Fault[] =>
-  Array.from({ length: count }, (_, i) => ({
-    ...crash(draw, draw.pick(nodes, 'crash', i), draw.between(1, 200, 'crash at', i), delay, i),
+  times(count, (i) => ({
+    ...drawCrash(draw, draw.pick(nodes, 'crash', i), draw.between(1, 200, 'crash at', i), delay, i),
     restartAfter: draw.between(1, 12, 'restart after', i) * delay,
   }));
 
 const pauses = (draw: Draw, nodes: readonly NodeId[], count: number, delay: number): Fault[] =>
-  Array.from({ length: count }, (_, i) => ({
+  times(count, (i) => ({
     kind: 'pause',
     node: draw.pick(nodes, 'pause', i),
     at: draw.between(1, 200, 'pause at', i) * delay,
@@ -316,7 +316,7 @@ const pauses = (draw: Draw, nodes: readonly NodeId[], count: number, delay: numb
 
 /** One node is cut off from the others, in both directions or in one. */
 const cuts = (draw: Draw, nodes: readonly NodeId[], count: number, delay: number): Fault[] =>
-  Array.from({ length: count }, (_, i) => {
+  times(count, (i) => {
     const alone = draw.pick(nodes, 'cut', i);
     const others = nodes.filter((node) => node !== alone);
     return {

@@ -1,14 +1,12 @@
 /** Lab 02 B, hand-written schedules: missing, duplicated and late votes, and "no" votes. */
-import { type Instruction, type NodeId, testsOf, typed, unscored } from '#course';
+import { filters, type Instruction, type NodeId, type Script, testsOf, typed, unscored } from '#course';
 import * as lab from '#lab/02-two-phase-commit';
 
-const { script } = typed<lab.CommitTypes>();
-
+const { ask, assume, delivered, expect, heal, hold, never, sendsMatching, wait } = typed<lab.CommitTypes>().script;
 const { add, begins, calm, delay, expectDecided, read, transfer } = lab;
 const { scenario } = testsOf('B', lab.commitProtocol);
 
-const prepared = (node: NodeId, tx: string) =>
-  script.delivered({ from: 'c', to: node, type: 'prepare', where: lab.isOf(tx) });
+const prepared = (node: NodeId, tx: string) => delivered({ from: 'c', to: node, type: 'prepare', where: lab.isOf(tx) });
 
 /** p1's vote arrives four times, well within 2Δ, and p3's never arrives. */
 const doubledVote = scenario({
@@ -20,22 +18,22 @@ const doubledVote = scenario({
     network: {
       delay: lab.brisk,
       filters: [
-        { from: 'p3', type: 'vote', window: [0, 40 * delay], then: { kind: 'drop' } },
-        { from: 'p1', type: 'vote', then: { kind: 'duplicate', copies: 3, spread: [0, delay / 4] } },
+        filters.drop({ from: 'p3', type: 'vote', window: [0, 40 * delay] }),
+        filters.duplicate({ from: 'p1', type: 'vote' }, [0, delay / 4], 3),
       ],
     },
     healAt: 60 * delay,
   }),
   script: [
-    script.hold({ to: 'p3', type: 'prepare' }),
+    hold({ to: 'p3', type: 'prepare' }),
     begins('t1', transfer(30, 'p1.a', 'p2.a', 'p3.a')),
-    script.assume(script.delivered({ from: 'p1', type: 'vote' }), 5 * delay, 'p1 did not vote.'),
-    script.never(
-      script.sendsMatching({ type: 'decision', where: ({ outcome }) => outcome === 'commit' }),
+    assume(delivered({ from: 'p1', type: 'vote' }), 5 * delay, 'p1 did not vote.'),
+    never(
+      sendsMatching({ type: 'decision', where: ({ outcome }) => outcome === 'commit' }),
       30 * delay,
       'A commit of t1 was sent, although no prepare has reached p3.',
     ),
-    script.releaseAll,
+    heal('late'),
   ],
 });
 
@@ -46,16 +44,13 @@ const voteMissing = scenario({
   properties: [lab.ac1Agreement],
   ownRule: lab.noLongWaits,
   world: calm(2, 60, {
-    network: {
-      delay: lab.brisk,
-      filters: [{ from: 'p1', type: 'vote', nth: 1, then: { kind: 'deliver', delay: 7 * delay } }],
-    },
+    network: { delay: lab.brisk, filters: [filters.delay({ from: 'p1', type: 'vote', nth: 1 }, 7 * delay)] },
   }),
   script: [
-    script.hold({ to: 'p2', type: 'prepare' }),
+    hold({ to: 'p2', type: 'prepare' }),
     begins('t1', transfer(30, 'p1.a', 'p2.a')),
-    ...expectDecided('No prepare reaches p2', ['c'], 't1', 15.5, 'abort'),
-    ...expectDecided('c has aborted t1', ['p1'], 't1', 20, 'abort'),
+    expectDecided('No prepare reaches p2', ['c'], 't1', 15.5, 'abort'),
+    expectDecided('c has aborted t1', ['p1'], 't1', 20, 'abort'),
   ],
 });
 
@@ -69,23 +64,23 @@ const preparedTwice = scenario({
     network: {
       delay: 0.4 * delay,
       filters: [
-        { to: 'p1', type: 'prepare', then: { kind: 'duplicate', copies: 1, spread: 0.4 * delay } },
-        { from: 'p1', type: 'vote', nth: 1, then: { kind: 'drop' } },
+        filters.duplicate({ to: 'p1', type: 'prepare' }, 0.4 * delay),
+        filters.drop({ from: 'p1', type: 'vote', nth: 1 }),
       ],
     },
     healAt: 30 * delay,
   }),
   script: [
     begins('t1', transfer(30, 'p1.a', 'p2.a')),
-    script.assume(prepared('p1', 't1'), 2 * delay, 'c sent no prepare to p1.'),
-    script.ask('p1', { type: 'refuse', tx: 't1' }),
-    script.assume(prepared('p1', 't1'), 2 * delay, 'The prepare of t1 did not arrive again.'),
-    script.expect(
+    assume(prepared('p1', 't1'), 2 * delay, 'c sent no prepare to p1.'),
+    ask('p1', { type: 'refuse', tx: 't1' }),
+    assume(prepared('p1', 't1'), 2 * delay, 'The prepare of t1 did not arrive again.'),
+    expect(
       { kind: 'sent', match: { from: 'p1', to: 'c', type: 'vote', nth: 2 }, fields: { type: 'vote', tx: 't1' } },
       delay,
       lab.doesNotVoteAgain({ node: 'p1', tx: 't1' }),
     ),
-    ...expectDecided('p1 has voted again in time', ['c', 'p1', 'p2'], 't1', 20, 'commit'),
+    expectDecided('p1 has voted again in time', ['c', 'p1', 'p2'], 't1', 20, 'commit'),
   ],
 });
 
@@ -96,21 +91,18 @@ const lateNo = scenario({
   properties: [lab.ac1Agreement],
   ownRule: lab.ac2NoReversal,
   world: calm(3, 60, {
-    network: {
-      delay: lab.brisk,
-      filters: [{ to: 'p3', type: 'prepare', nth: 1, then: { kind: 'duplicate', copies: 1, spread: 4 * delay } }],
-    },
+    network: { delay: lab.brisk, filters: [filters.duplicate({ to: 'p3', type: 'prepare', nth: 1 }, 4 * delay)] },
   }),
   script: [
-    script.hold({ to: 'c', type: 'acknowledge' }),
-    script.hold({ from: 'c', to: 'p3', type: ['decision', 'answer'] }),
+    hold({ to: 'c', type: 'acknowledge' }),
+    hold({ from: 'c', to: 'p3', type: ['decision', 'answer'] }),
     begins('t1', { ...transfer(30, 'p1.a', 'p2.a'), p3: [read('p3.a')] }),
-    script.assume(prepared('p3', 't1'), 2 * delay, 'c sent no prepare to p3.'),
-    lab.givenCommit('c', 't1', 5),
+    assume(prepared('p3', 't1'), 2 * delay, 'c sent no prepare to p3.'),
+    lab.assumeCommit('c', 't1', 5),
     begins('t2', { p3: [add('p3.a', -10)], p2: [add('p2.b', 10)] }),
-    script.assume(prepared('p3', 't2'), 2 * delay, 'c sent no prepare to p3.'),
-    script.assume(prepared('p3', 't1'), 5 * delay, 'The prepare of t1 did not arrive again.'),
-    script.never(
+    assume(prepared('p3', 't2'), 2 * delay, 'c sent no prepare to p3.'),
+    assume(prepared('p3', 't1'), 5 * delay, 'The prepare of t1 did not arrive again.'),
+    never(
       lab.decides('c', 't1', 'abort'),
       20 * delay,
       'c has committed t1, but aborts it after p3 has received its prepare again.',
@@ -119,13 +111,13 @@ const lateNo = scenario({
 });
 
 /** The rule on locks judges the votes, so either outcome will do here. */
-const decided = (tx: string): Instruction => script.assume(lab.decides('c', tx), 20 * delay, `c did not decide ${tx}.`);
+const decided = (tx: string): Instruction => assume(lab.decides('c', tx), 20 * delay, `c did not decide ${tx}.`);
 
 /** t1 is prepared at p1 and p2, and its decision is on the way; t2 wants one of its accounts. */
-const inDoubt: readonly Instruction[] = [
-  script.hold({ from: 'c', type: ['decision', 'answer'] }),
+const inDoubt: Script = [
+  hold({ from: 'c', type: ['decision', 'answer'] }),
   begins('t1', { p1: [add('p1.a', -30), read('p1.b')], p2: [add('p2.a', 30)] }),
-  ...expectDecided('Every prepare and vote is delivered', ['c'], 't1', 20, 'commit'),
+  expectDecided('Every prepare and vote is delivered', ['c'], 't1', 20, 'commit'),
   begins('t2', { p1: [add('p1.a', 10)], p3: [add('p3.a', -10)] }),
   decided('t2'),
 ];
@@ -138,14 +130,14 @@ const locked = scenario({
   ownRule: lab.ac4NoFailuresCommit,
   world: calm(3, 200),
   script: [
-    ...inDoubt,
+    inDoubt,
     begins('t3', { p1: [add('p1.b', 10)], p3: [add('p3.b', -10)] }),
     decided('t3'),
     begins('t4', { p2: [read('p2.a')], p3: [read('p3.b')] }),
     decided('t4'),
     begins('t5', { p1: [add('p1', 10)], p3: [add('p3', -10)] }),
-    ...expectDecided('No other transaction touches the accounts named "p1" and "p3"', ['c'], 't5', 20, 'commit'),
-    script.releaseAll,
+    expectDecided('No other transaction touches the accounts named "p1" and "p3"', ['c'], 't5', 20, 'commit'),
+    heal('late'),
   ],
 });
 
@@ -155,11 +147,11 @@ const unlocked = scenario({
   id: 'unlocked',
   title: 'other transactions want the accounts of one that was in doubt and is now decided',
   script: [
-    ...inDoubt,
-    script.releaseAll,
-    script.wait(20 * delay),
+    inDoubt,
+    heal('late'),
+    wait(20 * delay),
     begins('t3', { p1: [add('p1.a', 10), read('p1.b')], p3: [add('p3.a', -10)] }),
-    ...expectDecided('The earlier transactions have had 20Δ to finish', ['c'], 't3', 20, 'commit'),
+    expectDecided('The earlier transactions have had 20Δ to finish', ['c'], 't3', 20, 'commit'),
   ],
 });
 
@@ -172,15 +164,15 @@ const opsInOrder = scenario({
   world: calm(2, 110),
   script: [
     begins('t1', { p1: [add('p1.a', -30), read('p1.a')], p2: [read('p2.a'), add('p2.a', 10), add('p2.a', 20)] }),
-    ...expectDecided('Nothing failed', ['c'], 't1', 20, 'commit'),
-    ...expectDecided('Nothing failed', ['p1'], 't1', 20, 'commit'),
-    script.wait(5 * delay),
+    expectDecided('Nothing failed', ['c'], 't1', 20, 'commit'),
+    expectDecided('Nothing failed', ['p1'], 't1', 20, 'commit'),
+    wait(5 * delay),
     begins('t2', { p1: [add('p1.a', -60), add('p1.a', -60)], p2: [add('p2.a', 120)] }),
-    ...expectDecided('Nothing failed', ['c'], 't2', 20),
-    script.wait(10 * delay),
+    expectDecided('Nothing failed', ['c'], 't2', 20),
+    wait(10 * delay),
     begins('t3', { p1: [add('p1.a', -80), add('p1.a', 80)], p2: [read('p2.a')] }),
-    ...expectDecided('Nothing failed', ['c'], 't3', 20),
-    script.wait(10 * delay),
+    expectDecided('Nothing failed', ['c'], 't3', 20),
+    wait(10 * delay),
   ],
 });
 
@@ -194,14 +186,11 @@ const lateAbort = testsOf('B', lab.playedProtocol).scenario({
   ownRule: lab.ac5EverybodyDecides,
   world: lab.calm(1, 2 * lab.settle, {
     nodes: lab.castOf(['p1'], { 'p1.a': 100 }, delay, (node) => (node === 'c' ? manner : undefined)),
-    network: {
-      delay: lab.brisk,
-      filters: [{ type: 'vote', nth: 1, then: { kind: 'duplicate', copies: 1, spread: [30 * delay, 30 * delay] } }],
-    },
+    network: { delay: lab.brisk, filters: [filters.duplicate({ type: 'vote', nth: 1 }, [30 * delay, 30 * delay])] },
   }),
   script: [
     lab.begins('t1', { p1: [lab.add('p1.a', 30)] }),
-    ...lab.expectDecided('Nothing failed', ['p1'], 't1', lab.settle),
+    lab.expectDecided('Nothing failed', ['p1'], 't1', lab.settle),
   ],
 });
 

@@ -1,12 +1,15 @@
 /** Lab 02 B, hand-written schedules: what a transaction costs. */
-import { type Instruction, type NodeId, type Scenario, script, testsOf } from '#course';
+import { filters, type NodeId, type Scenario, type Script, script, testsOf } from '#course';
 import * as lab from '#lab/02-two-phase-commit';
 
+const { discard, heal, hold, never, sendsMatching, wait } = script;
 const { add, begins, calm, delay, expectDecided, read, transfer } = lab;
 const { scenario } = testsOf('B', lab.commitProtocol);
 
-type Cost = Pick<Scenario, 'id' | 'title' | 'ownRule' | 'script'> & {
-  readonly also?: Scenario['properties'];
+type Cost = Pick<Scenario, 'id' | 'title' | 'ownRule'> & {
+  readonly script: Script;
+  /** Besides the two rules about costs. */
+  readonly properties?: Scenario['properties'];
   /** The length of the run, in Δ. */
   readonly delays: number;
   /** The participant whose vote arrives last, when the others are already in doubt. */
@@ -17,19 +20,22 @@ type Cost = Pick<Scenario, 'id' | 'title' | 'ownRule' | 'script'> & {
  * One transaction at a time in a world without faults, while the rules count messages and forced writes. p1 votes
  * immediately and the others much later, so p1 waits almost 3Δ for the decision.
  */
-const cost = ({ delays, late, also = [], ...test }: Cost): Scenario => {
-  const filters = [
-    { to: 'p1', type: 'prepare', then: { kind: 'deliver', delay: 0.05 * delay } } as const,
-    ...(late === undefined ? [] : [{ from: late, then: { kind: 'deliver', delay } } as const]),
+const cost = ({ delays, late, properties = [], ...test }: Cost): Scenario => {
+  const delayed = [
+    filters.delay({ to: 'p1', type: 'prepare' }, 0.05 * delay),
+    ...(late === undefined ? [] : [filters.delay({ from: late }, delay)]),
   ];
-  const properties = [lab.messagesPerTransaction, lab.forcedPerTransaction, ...also];
-  return scenario({ ...test, properties, world: calm(4, delays, { network: { delay: lab.brisk, filters } }) });
+  return scenario({
+    ...test,
+    properties: [lab.messagesPerTransaction, lab.forcedPerTransaction, ...properties],
+    world: calm(4, delays, { network: { delay: lab.brisk, filters: delayed } }),
+  });
 };
 
-const committed = (tx: string, work: lab.Work, writers: readonly NodeId[]): Instruction[] => [
+const committed = (tx: string, work: lab.Work, writers: readonly NodeId[]): Script => [
   begins(tx, work),
-  ...expectDecided('Nothing failed', ['c', ...writers], tx, lab.patience, 'commit'),
-  script.wait(10 * delay),
+  expectDecided('Nothing failed', ['c', ...writers], tx, lab.patience, 'commit'),
+  wait(10 * delay),
 ];
 
 const costOfCommits = cost({
@@ -38,9 +44,9 @@ const costOfCommits = cost({
   ownRule: lab.ac4NoFailuresCommit,
   delays: 50,
   script: [
-    ...committed('t1', transfer(100, 'p1.a', 'p2.a'), ['p1', 'p2']), // exactly the balance of p1.a
-    ...committed('t2', transfer(5, 'p1.b', 'p2.b', 'p3.a'), ['p1', 'p2', 'p3']),
-    ...committed('t3', transfer(5, 'p4.a', 'p3.a', 'p2.b', 'p1.b'), ['p1', 'p2', 'p3', 'p4']),
+    committed('t1', transfer(100, 'p1.a', 'p2.a'), ['p1', 'p2']), // exactly the balance of p1.a
+    committed('t2', transfer(5, 'p1.b', 'p2.b', 'p3.a'), ['p1', 'p2', 'p3']),
+    committed('t3', transfer(5, 'p4.a', 'p3.a', 'p2.b', 'p1.b'), ['p1', 'p2', 'p3', 'p4']),
   ],
 });
 
@@ -56,14 +62,14 @@ const costOfOnlyReading = cost({
   id: 'cost-of-only-reading',
   title: 'messages and forced writes when all participants only read, between two transfers',
   ownRule: lab.ac4NoFailuresCommit,
-  also: [lab.trueBalances],
+  properties: [lab.trueBalances],
   delays: 50,
   script: [
-    ...committed('t1', transfer(7, 'p1.a', 'p2.a'), ['p1', 'p2']),
+    committed('t1', transfer(7, 'p1.a', 'p2.a'), ['p1', 'p2']),
     begins('t2', { p1: [read('p1.a')], p2: [read('p2.b'), read('p2.a')] }),
-    ...expectDecided('Nothing failed', ['c'], 't2', lab.patience, 'commit'),
-    script.wait(10 * delay),
-    ...committed('t3', transfer(7, 'p1.a', 'p2.a'), ['p1', 'p2']), // the readers hold no locks
+    expectDecided('Nothing failed', ['c'], 't2', lab.patience, 'commit'),
+    wait(10 * delay),
+    committed('t3', transfer(7, 'p1.a', 'p2.a'), ['p1', 'p2']), // the readers hold no locks
   ],
 });
 
@@ -75,17 +81,17 @@ const costOfAborts = cost({
   late: 'p4',
   script: [
     begins('t1', transfer(500, 'p4.a', 'p1.a', 'p2.a')),
-    ...expectDecided('p4 cannot pay', ['c', 'p1', 'p2'], 't1', 20, 'abort'),
-    script.wait(10 * delay),
+    expectDecided('p4 cannot pay', ['c', 'p1', 'p2'], 't1', 20, 'abort'),
+    wait(10 * delay),
     begins('t2', { ...transfer(500, 'p4.a', 'p1.a'), p3: [read('p3.a')] }),
-    ...expectDecided('p4 cannot pay', ['c', 'p1'], 't2', 20, 'abort'),
-    script.wait(10 * delay),
+    expectDecided('p4 cannot pay', ['c', 'p1'], 't2', 20, 'abort'),
+    wait(10 * delay),
     begins('t3', { ...transfer(500, 'p1.a', 'p2.a'), p4: [read('p4.a')] }),
-    ...expectDecided('p1 cannot pay', ['c', 'p2'], 't3', 20, 'abort'),
-    script.wait(10 * delay),
+    expectDecided('p1 cannot pay', ['c', 'p2'], 't3', 20, 'abort'),
+    wait(10 * delay),
     begins('t4', { ...transfer(500, 'p1.a', 'p2.a'), p4: [add('p4.a', -500)] }),
-    ...expectDecided('p1 and p4 cannot pay', ['c', 'p2'], 't4', 20, 'abort'),
-    script.wait(10 * delay),
+    expectDecided('p1 and p4 cannot pay', ['c', 'p2'], 't4', 20, 'abort'),
+    wait(10 * delay),
   ],
 });
 
@@ -99,12 +105,12 @@ const abortFirst = scenario({
   properties: [lab.messagesPerTransaction, lab.forcedPerTransaction],
   ownRule: lab.ac5EverybodyDecides,
   world: calm(2, 60, {
-    network: { delay: 0.1 * delay, filters: [{ to: 'p2', type: 'prepare', then: { kind: 'deliver', delay } }] },
+    network: { delay: 0.1 * delay, filters: [filters.delay({ to: 'p2', type: 'prepare' }, delay)] },
   }),
   script: [
     begins('t1', transfer(500, 'p1.a', 'p2.a')),
-    ...expectDecided('p1 cannot pay', ['c'], 't1', lab.patience, 'abort'),
-    script.wait(40 * delay),
+    expectDecided('p1 cannot pay', ['c'], 't1', lab.patience, 'abort'),
+    wait(40 * delay),
   ],
 });
 
@@ -116,16 +122,15 @@ const fallsSilent = scenario({
   ownRule: lab.messagesPerTransaction,
   world: calm(2, 150),
   script: [
-    script.hold({ to: 'c', type: 'acknowledge' }),
+    hold({ to: 'c', type: 'acknowledge' }),
     begins('t1', { p1: [add('p1.a', -30)], p2: [read('p2.a')] }),
-    lab.givenCommit('p1', 't1', 20),
-    script.wait(delay),
-    script.discard({}),
-    script.releaseAll,
-    script.wait(40 * delay),
-    script.discard({}), // an action, so the `never` counts from here rather than from the previous action
-    script.never(
-      script.sendsMatching({ type: ['decision', 'inquire'] }),
+    lab.assumeCommit('p1', 't1', 20),
+    wait(delay),
+    heal(),
+    wait(40 * delay),
+    discard({}), // an action, so the `never` counts from here rather than from the previous action
+    never(
+      sendsMatching({ type: ['decision', 'inquire'] }),
       40 * delay,
       `p1 has committed t1 and nothing was lost in the last 40Δ (${40 * delay} ms), but some process still sends ` +
         'messages about it.',

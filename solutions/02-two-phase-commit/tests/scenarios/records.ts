@@ -3,12 +3,12 @@
  * crash.
  */
 import {
-  type AnyProperty,
   type Fault,
-  type Instruction,
+  filters,
   type MessageMatch,
   type NodeId,
   type Scenario,
+  type Script,
   script,
   testsOf,
   typed,
@@ -16,7 +16,8 @@ import {
 } from '#course';
 import * as lab from '#lab/02-two-phase-commit';
 
-const { begins, calm, delay, expectDecided, givenCommit, givenYes, transfer } = lab;
+const { crash, crashInside, heal, hold, never, reboot, restart, wait } = script;
+const { assumeCommit, assumeYes, begins, calm, delay, expectDecided, transfer } = lab;
 const { scenario } = testsOf('C', lab.commitProtocol);
 const t1 = begins('t1', transfer(30, 'p1.a', 'p2.a'));
 
@@ -24,17 +25,15 @@ const t1 = begins('t1', transfer(30, 'p1.a', 'p2.a'));
  * Tests one record rule in isolation. The model checks try crashing between the record and the message. There are two
  * transactions because an acknowledgement may wait until something else is forced.
  */
-const recorded = (id: string, title: string, property: AnyProperty): Scenario =>
+const recorded = (test: Pick<Scenario, 'id' | 'title' | 'properties'>): Scenario =>
   scenario({
-    id,
-    title,
-    properties: [property],
+    ...test,
     ownRule: lab.ac5EverybodyDecides,
     world: calm(2, 100),
-    script: ['t1', 't2'].flatMap((tx) => [
+    script: ['t1', 't2'].map((tx) => [
       begins(tx, transfer(30, 'p1.a', 'p2.a')),
-      ...expectDecided('Nothing failed', ['c', 'p1', 'p2'], tx, 20),
-      script.wait(10 * delay),
+      expectDecided('Nothing failed', ['c', 'p1', 'p2'], tx, 20),
+      wait(10 * delay),
     ]),
   });
 
@@ -48,13 +47,13 @@ const outputCutOff = scenario({
   properties: [],
   ownRule: lab.ac5EverybodyDecides,
   world: calm(2, 200),
-  script: [1, 2, 3].flatMap((keep): Instruction[] => [
+  script: [1, 2, 3].map((keep) => [
     begins(`t${keep}`, transfer(30, 'p1.a', 'p2.a')),
-    givenYes('p1'),
-    { kind: 'crash-inside', node: 'p1', keep },
-    script.wait(5 * delay),
-    script.restart('p1'),
-    ...expectDecided('The test crashed p1 after its yes, and restarted it', ['p1'], `t${keep}`, lab.settle, 'commit'),
+    assumeYes('p1'),
+    crashInside('p1', keep),
+    wait(5 * delay),
+    restart('p1'),
+    expectDecided('The test crashed p1 after its yes, and restarted it', ['p1'], `t${keep}`, lab.settle, 'commit'),
   ]),
 });
 
@@ -66,21 +65,20 @@ const leftBehind = scenario({
   ownRule: lab.ac5EverybodyDecides,
   world: calm(2, 200),
   script: [
-    script.hold({ from: ['c', 'p1'], to: 'p2', type: ['decision', 'answer'], where: lab.isOf('t1') }),
+    hold({ from: ['c', 'p1'], to: 'p2', type: ['decision', 'answer'], where: lab.isOf('t1') }),
     t1,
-    givenCommit('p1', 't1', 20),
-    ...['t2', 't3', 't4', 't5'].flatMap((tx) => [
+    assumeCommit('p1', 't1', 20),
+    ['t2', 't3', 't4', 't5'].map((tx) => [
       begins(tx, transfer(1, 'p1.b', 'p2.b')),
-      ...expectDecided('Only the outcome of t1 is held back', ['c', 'p1', 'p2'], tx, 20, 'commit'),
-      script.wait(3 * delay),
+      expectDecided('Only the outcome of t1 is held back', ['c', 'p1', 'p2'], tx, 20, 'commit'),
+      wait(3 * delay),
     ]),
     begins('t6', transfer(1, 'p1', 'p2')),
-    givenCommit('c', 't6', 20),
-    script.crash('p2'),
-    script.discard({}),
-    script.releaseAll,
-    script.restart('p2'),
-    ...expectDecided('p2 has restarted and can hear from every process', ['p2'], 't1', lab.settle, 'commit'),
+    assumeCommit('c', 't6', 20),
+    crash('p2'),
+    heal(),
+    restart('p2'),
+    expectDecided('p2 has restarted and can hear from every process', ['p2'], 't1', lab.settle, 'commit'),
   ],
 });
 
@@ -93,20 +91,17 @@ const lateCopy = scenario({
   world: calm(2, 150, {
     network: {
       delay: lab.brisk,
-      filters: [
-        { to: 'p1', type: 'prepare', nth: 1, then: { kind: 'duplicate', copies: 1, spread: [60 * delay, 60 * delay] } },
-      ],
+      filters: [filters.duplicate({ to: 'p1', type: 'prepare', nth: 1 }, [60 * delay, 60 * delay])],
     },
   }),
   script: [
     t1,
-    givenCommit('p1', 't1', 20),
-    script.wait(10 * delay),
+    assumeCommit('p1', 't1', 20),
+    wait(10 * delay),
     begins('t2', transfer(1, 'p1.b', 'p2.b')),
-    givenYes('p1'),
-    script.crash('p1'),
-    script.restart('p1'),
-    script.never(lab.decides('p1', 't1', 'abort'), 70 * delay, 'p1 committed t1, but aborts it after a restart.'),
+    assumeYes('p1'),
+    reboot('p1'),
+    never(lab.decides('p1', 't1', 'abort'), 70 * delay, 'p1 committed t1, but aborts it after a restart.'),
   ],
 });
 
@@ -130,7 +125,7 @@ interface Forgetting extends Pick<Scenario, 'id' | 'title'> {
   /** What p1 does not receive at first, so that it has to learn of the commit in another way. */
   readonly missed?: readonly MessageMatch[];
   /** What else happens while p1 is down. */
-  readonly meanwhile?: readonly Instruction[];
+  readonly meanwhile?: Script;
 }
 
 /**
@@ -144,15 +139,14 @@ const forgotten = ({ missed = [], meanwhile = [], ...test }: Forgetting): Scenar
     ownRule: lab.ac5EverybodyDecides,
     world: calm(2, outage + 3 * lab.settle, { faults: [crashAfterAcknowledging] }),
     script: [
-      ...missed.map((match) => script.hold(match)),
+      missed.map((match) => hold(match)),
       t1,
-      ...expectDecided('Nothing failed at c', ['c'], 't1', lab.settle),
-      script.wait(lab.settle * delay),
-      ...['t2', 't3'].flatMap((tx) => [begins(tx, transfer(0, 'p2.b')), script.wait(20 * delay)]),
-      ...meanwhile,
-      script.discard({}),
-      script.releaseAll,
-      script.hold({ from: 'p2', to: 'p1' }),
+      expectDecided('Nothing failed at c', ['c'], 't1', lab.settle),
+      wait(lab.settle * delay),
+      ['t2', 't3'].map((tx) => [begins(tx, transfer(0, 'p2.b')), wait(20 * delay)]),
+      meanwhile,
+      heal(),
+      hold({ from: 'p2', to: 'p1' }),
     ],
   });
 
@@ -161,7 +155,7 @@ const forgottenCommits = [
   forgotten({
     id: 'forgotten-in-a-restart',
     title: 'a participant that acknowledges crashes, and is down while the coordinator restarts',
-    meanwhile: [script.crash('c'), script.restart('c')],
+    meanwhile: reboot('c'),
   }),
   forgotten({
     id: 'forgotten-answer',
@@ -179,14 +173,10 @@ const forgottenCommits = [
 ];
 
 /** The node crashes, and crashes again after the first effect of its restart, then after the second, and so on. */
-const crashesWhileRestarting = (node: NodeId): Instruction[] => [
-  script.crash(node),
-  ...[1, 2, 3, 4, 5, 6].flatMap((keep): Instruction[] => [
-    { kind: 'crash-inside', node, keep },
-    script.restart(node),
-    script.wait(1),
-  ]),
-  script.restart(node),
+const crashesWhileRestarting = (node: NodeId): Script => [
+  crash(node),
+  [1, 2, 3, 4, 5, 6].map((keep) => [crashInside(node, keep), restart(node), wait(1)]),
+  restart(node),
 ];
 
 /** A process that rewrites its log when it starts must have a complete one at every moment. */
@@ -198,15 +188,14 @@ const recoveryCutOff = scenario({
   world: calm(2, 120),
   script: [
     t1,
-    givenCommit('p1', 't1', 20),
-    script.wait(10 * delay),
-    script.hold({ from: 'c', type: ['decision', 'answer'] }),
+    assumeCommit('p1', 't1', 20),
+    wait(10 * delay),
+    hold({ from: 'c', type: ['decision', 'answer'] }),
     begins('t2', transfer(1, 'p1.b', 'p2.b')),
-    givenCommit('c', 't2', 20),
-    ...['c', 'p1'].flatMap(crashesWhileRestarting),
-    script.discard({}),
-    script.releaseAll,
-    ...expectDecided('All processes are up again', ['p1', 'p2'], 't2', lab.settle),
+    assumeCommit('c', 't2', 20),
+    ['c', 'p1'].map(crashesWhileRestarting),
+    heal(),
+    expectDecided('All processes are up again', ['p1', 'p2'], 't2', lab.settle),
   ],
 });
 
@@ -218,7 +207,7 @@ const smallest: readonly lab.Work[] = [
   { p1: [lab.add('p1', 5)], p2: [lab.read('p2.a')] },
 ];
 
-const everybodyRestarts = ['c', 'p1', 'p2'].flatMap((node) => [script.crash(node), script.restart(node)]);
+const everybodyRestarts = ['c', 'p1', 'p2'].map((node) => reboot(node));
 
 const littleToDo = scenario({
   id: 'little-to-do',
@@ -227,24 +216,23 @@ const littleToDo = scenario({
   ownRule: lab.ac5EverybodyDecides,
   world: calm(2, 150),
   script: [
-    script.hold({ from: 'c', type: ['decision', 'answer'] }),
-    ...everybodyRestarts,
-    ...smallest.flatMap((work, i) => [
+    hold({ from: 'c', type: ['decision', 'answer'] }),
+    everybodyRestarts,
+    smallest.map((work, i) => [
       begins(`t${i + 1}`, work),
-      ...expectDecided('All processes are up', ['c'], `t${i + 1}`, lab.settle),
-      ...everybodyRestarts,
+      expectDecided('All processes are up', ['c'], `t${i + 1}`, lab.settle),
+      everybodyRestarts,
     ]),
-    script.discard({}),
-    script.releaseAll,
-    script.wait(20 * delay),
+    heal(),
+    wait(20 * delay),
     begins('t5', transfer(30, 'p1.a', 'p2.a')),
   ],
 });
 
-const runs = (tx: lab.Tx, work: lab.Work): Instruction[] => [
+const runs = (tx: lab.Tx, work: lab.Work): Script => [
   begins(tx, work),
-  ...expectDecided('All processes are up', ['c'], tx, lab.settle),
-  script.wait(20 * delay),
+  expectDecided('All processes are up', ['c'], tx, lab.settle),
+  wait(20 * delay),
 ];
 
 /**
@@ -258,23 +246,31 @@ const backAndForth = scenario({
   ownRule: lab.ac5EverybodyDecides,
   world: calm(2, 4 * (lab.settle + 20) + 1),
   script: [
-    ...runs('9', transfer(100, 'p1.a', 'p2.a')),
-    ...runs('7', transfer(200, 'p2.a', 'p1.a')),
-    ...everybodyRestarts,
-    ...runs('10', transfer(200, 'p1.a', 'p2.a')),
-    ...runs('8', transfer(200, 'p2.a', 'p1.a')),
-    ...everybodyRestarts,
+    runs('9', transfer(100, 'p1.a', 'p2.a')),
+    runs('7', transfer(200, 'p2.a', 'p1.a')),
+    everybodyRestarts,
+    runs('10', transfer(200, 'p1.a', 'p2.a')),
+    runs('8', transfer(200, 'p2.a', 'p1.a')),
+    everybodyRestarts,
   ],
 });
 
 export const recordScenarios = [
-  recorded('yes-after-its-record', 'a yes is sent only once its record is durable', lab.yesIsRecorded),
-  recorded('commit-after-its-record', 'a commit is announced only once its record is durable', lab.commitIsRecorded),
-  recorded(
-    'acknowledgement-after-its-record',
-    'a commit is acknowledged only once it is durable',
-    lab.acknowledgedIsRecorded,
-  ),
+  recorded({
+    id: 'yes-after-its-record',
+    title: 'a yes is sent only once its record is durable',
+    properties: [lab.yesIsRecorded],
+  }),
+  recorded({
+    id: 'commit-after-its-record',
+    title: 'a commit is announced only once its record is durable',
+    properties: [lab.commitIsRecorded],
+  }),
+  recorded({
+    id: 'acknowledgement-after-its-record',
+    title: 'a commit is acknowledged only once it is durable',
+    properties: [lab.acknowledgedIsRecorded],
+  }),
   outputCutOff,
   leftBehind,
   lateCopy,

@@ -1,15 +1,17 @@
 /** Lab 02 A, hand-written schedules: ways in which a pair of pages can be lost, or can flip between two values. */
-import { type Instruction, type Scenario, script, testsOf, unscored } from '#course';
+import { type Scenario, type Script, script, testsOf, unscored } from '#course';
 import * as lab from '#lab/02-two-phase-commit';
 
-const { ask, cleanup, cleanupEvery, get, put } = lab;
+const { ask, crash, crashInside, restart, wait } = script;
+const { cleanup, cleanupEvery, decay, diskOutcomes, get, put, revive, roundTrip } = lab;
 const disk = { pairs: 3, softReads: 3, badWrites: 3 } as const;
 
 /** The script only waits for answers. `stable-value` judges what they say. */
 const scenario = ({
   disk: disks = disk,
   ...test
-}: Pick<Scenario, 'id' | 'title' | 'properties' | 'script'> & {
+}: Pick<Scenario, 'id' | 'title' | 'properties'> & {
+  readonly script: Script;
   readonly disk?: Parameters<typeof lab.storage>[0];
 }): Scenario =>
   testsOf('A', lab.stableProtocol).scenario({
@@ -21,23 +23,22 @@ const scenario = ({
       : [unscored(lab.stableValue), ...test.properties],
   });
 
-const decay = (copy: 0 | 1, page: number): Instruction => ({ kind: 'decay', node: 'd1', copy, page });
-const cleanupTime = script.wait(2.5 * cleanupEvery);
+const cleanupTime = wait(2.5 * cleanupEvery);
 /** Restarts the node shortly after a crash. */
-const restart = [script.wait(5), script.restart('d1'), script.wait(1)];
+const restartSoon = [wait(5), restart('d1'), wait(1)];
 
 const oneAfterTheOther = scenario({
   id: 'one-after-the-other',
   title: 'one copy of a page decays, and much later the other',
   properties: [lab.cleanedUpInTime],
   script: [
-    ...ask(put('r1', 1, 'a')),
+    roundTrip(put('r1', 1, 'a')),
     decay(0, 1),
     cleanupTime,
     decay(1, 1),
     cleanupTime,
     decay(0, 1),
-    ...ask(get('r2', 1)),
+    roundTrip(get('r2', 1)),
     cleanupTime,
   ],
 });
@@ -53,18 +54,18 @@ const betweenTheCopies = (keep: number, torn: 'bad' | 'old', data = 'b'): Scenar
     // A program that skips unchanged data has no put to interrupt when the data is the same.
     properties: [...(data === 'a' ? [] : [lab.stableValue]), lab.cleanBeforeAnswer, lab.cleanedUpInTime],
     script: [
-      ...ask(put('r1', 1, 'a')),
-      { kind: 'crash-inside', node: 'd1', keep, torn },
-      script.ask('d1', put('r2', 1, data)),
-      ...restart,
-      script.ask('d1', get('r3', 1)),
-      script.wait(1),
+      roundTrip(put('r1', 1, 'a')),
+      crashInside('d1', keep, torn),
+      ask('d1', put('r2', 1, data)),
+      restartSoon,
+      ask('d1', get('r3', 1)),
+      wait(1),
       decay(0, 1),
-      script.ask('d1', get('r4', 1)),
+      ask('d1', get('r4', 1)),
       cleanupTime,
       decay(1, 1),
-      script.ask('d1', get('r5', 1)),
-      script.wait(1),
+      ask('d1', get('r5', 1)),
+      wait(1),
     ],
   });
 
@@ -73,14 +74,14 @@ const sameAgain = scenario({
   title: 'a page is put again with the same data after one copy has decayed',
   properties: [unscored(lab.bothCopiesWritten)],
   script: [
-    ...ask(put('r1', 1, 'a')),
+    roundTrip(put('r1', 1, 'a')),
     decay(1, 1),
-    ...ask(put('r2', 1, 'a')),
+    roundTrip(put('r2', 1, 'a')),
     decay(0, 1),
-    ...ask(get('r3', 1)),
-    ...ask(put('r4', 1, 'a')),
+    roundTrip(get('r3', 1)),
+    roundTrip(put('r4', 1, 'a')),
     decay(1, 1),
-    ...ask(get('r5', 1)),
+    roundTrip(get('r5', 1)),
   ],
 });
 
@@ -89,13 +90,13 @@ const bothDecay = scenario({
   title: 'both copies of a page decay: it is lost, the others are not, and a put restores it',
   properties: [lab.disastersAreLost],
   script: [
-    ...ask(put('r1', 1, 'a')),
-    ...ask(put('r2', 2, 'b')),
+    roundTrip(put('r1', 1, 'a')),
+    roundTrip(put('r2', 2, 'b')),
     decay(0, 1),
     decay(1, 1),
-    ...[get('r3', 1), get('r4', 2), cleanup('r5'), get('r6', 1), put('r7', 1, 'c'), get('r8', 1)].flatMap(ask),
+    [get('r3', 1), get('r4', 2), cleanup('r5'), get('r6', 1), put('r7', 1, 'c'), get('r8', 1)].map(roundTrip),
     decay(0, 1),
-    ...[get('r9', 1), cleanup('r10')].flatMap(ask),
+    [get('r9', 1), cleanup('r10')].map(roundTrip),
   ],
 });
 
@@ -104,12 +105,12 @@ const revived = scenario({
   title: 'a lost page revives spontaneously',
   properties: [lab.disastersAreLost],
   script: [
-    ...ask(put('r1', 1, 'a')),
+    roundTrip(put('r1', 1, 'a')),
     decay(0, 1),
     decay(1, 1),
-    ...ask(get('r2', 1)),
-    { kind: 'revive', node: 'd1', copy: 1, page: 1 },
-    ...[get('r3', 1), cleanup('r4')].flatMap(ask),
+    roundTrip(get('r2', 1)),
+    revive(1, 1),
+    [get('r3', 1), cleanup('r4')].map(roundTrip),
   ],
 });
 
@@ -119,14 +120,14 @@ const softReadErrors = scenario({
   properties: [unscored(lab.disastersAreLost)],
   disk: { ...disk, softRead: 1 },
   script: [
-    ...ask(put('r1', 1, 'a')),
-    ...ask(get('r2', 1)),
-    ...ask(cleanup('r3')),
-    script.crash('d1'),
-    ...restart,
-    ...ask(get('r4', 1)),
-    ...ask(put('r5', 0, 'b')),
-    ...ask(get('r6', 0)),
+    roundTrip(put('r1', 1, 'a')),
+    roundTrip(get('r2', 1)),
+    roundTrip(cleanup('r3')),
+    crash('d1'),
+    restartSoon,
+    roundTrip(get('r4', 1)),
+    roundTrip(put('r5', 0, 'b')),
+    roundTrip(get('r6', 0)),
   ],
 });
 
@@ -138,10 +139,10 @@ const firstPutLost = scenario({
   title: 'each unusual string is put on a page that was never written, and the first write changes nothing',
   properties: [lab.bothCopiesWritten],
   disk: { ...disk, pairs: oddStrings.length, badWrites: 2 },
-  script: oddStrings.flatMap((data, page): Instruction[] => [
-    { kind: 'disk-outcomes', node: 'd1', puts: ['null', 'good', 'good'] },
-    ...ask(put(`p${page}`, page, data)),
-    ...ask(get(`g${page}`, page)),
+  script: oddStrings.map((data, page) => [
+    diskOutcomes({ puts: ['null', 'good', 'good'] }),
+    roundTrip(put(`p${page}`, page, data)),
+    roundTrip(get(`g${page}`, page)),
   ]),
 });
 
@@ -150,11 +151,11 @@ const firstPutCutOff = scenario({
   title: 'each unusual string is put on a page that was never written, and a crash occurs between the copies',
   properties: [lab.cleanBeforeAnswer],
   disk: { ...disk, pairs: oddStrings.length },
-  script: oddStrings.flatMap((data, page): Instruction[] => [
-    { kind: 'crash-inside', node: 'd1', keep: 1, torn: 'old' },
-    script.ask('d1', put(`p${page}`, page, data)),
-    ...restart,
-    ...ask(get(`g${page}`, page)),
+  script: oddStrings.map((data, page) => [
+    crashInside('d1', 1, 'old'),
+    ask('d1', put(`p${page}`, page, data)),
+    restartSoon,
+    roundTrip(get(`g${page}`, page)),
   ]),
 });
 
@@ -166,18 +167,18 @@ const afterDisaster = scenario({
   script: [
     decay(0, 1),
     decay(1, 1),
-    ...ask(get('r1', 1)),
+    roundTrip(get('r1', 1)),
     decay(1, 0),
     decay(0, 2),
     cleanupTime,
-    ...ask(put('r2', 1, 'a')),
+    roundTrip(put('r2', 1, 'a')),
     decay(1, 1),
     cleanupTime,
     decay(0, 1),
     decay(1, 1),
     cleanupTime,
-    { kind: 'revive', node: 'd1', copy: 1, page: 1 },
-    ...ask(cleanup('r3')),
+    revive(1, 1),
+    roundTrip(cleanup('r3')),
     decay(0, 1),
     cleanupTime,
   ],
@@ -189,9 +190,9 @@ const writesGoWrong = scenario({
   properties: [lab.bothCopiesWritten, lab.oneCopyAtATime],
   disk: { ...disk, badWrite: 0.5, nullWrite: 0.5 },
   script: [
-    ...[put('r1', 1, 'a'), get('r2', 1), put('r3', 1, 'b'), put('r4', 0, 'c')].flatMap(ask),
+    [put('r1', 1, 'a'), get('r2', 1), put('r3', 1, 'b'), put('r4', 0, 'c')].map(roundTrip),
     decay(0, 1),
-    ...[get('r5', 1), cleanup('r6'), get('r7', 1)].flatMap(ask),
+    [get('r5', 1), cleanup('r6'), get('r7', 1)].map(roundTrip),
   ],
 });
 
