@@ -50,14 +50,18 @@ export const outputs = <T extends ProtocolTypes, Type extends TypeOf<T['output']
   handlers.flatMap((by) => by.outputs.flatMap((value) => (isOfType(value, types) ? [{ by, value }] : [])));
 
 /** The first message of this type that a handler sent to this node, or to any node. A rule's handlers fit too. */
-export const sentIn = <Message, Type extends TypeOf<Message>>(
+export function sentIn<Message, Type extends TypeOf<Message>>(
   handler: { readonly sends: readonly { readonly to: NodeId; readonly message: Message }[] } | undefined,
   type: Type,
   to?: NodeId | null,
-) =>
-  handler?.sends.find((it) => Object(it.message).type === type && (to === undefined || it.to === to))?.message as
-    | OfType<Message, Type> // it was found by its type
-    | undefined;
+): OfType<Message, Type> | undefined {
+  // Rules call this for every handler, and a loop is faster than `find`.
+  for (const sent of handler?.sends ?? []) {
+    const message = sent.message as OfType<Message, Type> | null; // until its type turns out to be another
+    if (message?.type === type && (to === undefined || sent.to === to)) return message;
+  }
+  return undefined;
+}
 
 /** When and why a handler ran, for a sentence about its node: "in #7, when `vote` arrives from s2". */
 export function occasionOf({ n, from, message, request, timer }: RanHandler<ProtocolTypes>): string {

@@ -6,12 +6,14 @@ import { nodeRule, type Tracker } from './node-rule.ts';
 
 const rule = { id: 'r', class: 'safety', rule: 'A rule.', source: 'here', cause: 'A cause.', goal: 'a goal' } as const;
 
+const ids = ['a', 'played', 'b'];
+
 /** Shows the rule facts such as `'send a'`. Returns the first violation, or else whether the goal is reached. */
 function judge(property: AnyProperty, ...facts: `${FactKind} ${string}`[]): Violation | boolean {
-  const state = property.initial(contextOf([{ id: 'a' }, { id: 'b' }, { id: 'played' }]));
+  const state = property.initial(contextOf(ids.map((id) => ({ id }))));
   for (const [ref, fact] of facts.entries()) {
     const [kind, node] = fact.split(' ');
-    const next = property.on[kind as FactKind]?.(state, { node, ref } as never);
+    const next = property.on[kind as FactKind]?.(state, { node, nodeIndex: ids.indexOf(node ?? ''), ref } as never);
     if (next instanceof Violation) return next;
   }
   return 'exercised' in property && property.exercised(state);
@@ -48,6 +50,18 @@ describe('nodeRule', () => {
     });
     judge(tracked, 'send played', 'send a');
     expect(seen).toEqual(['on 1 0', 'once 1 1']);
+  });
+
+  it('knows the same about a node in its handlers as in its other facts', () => {
+    const seen: string[] = [];
+    const notes = nodeRule({
+      ...rule,
+      perNode: counts,
+      memory: (node) => node,
+      on: { handled: (_, { memory, after }) => void seen.push(`${memory} ${after}`) },
+    });
+    judge(notes, 'send b', 'handled a', 'handled played', 'handled b', 'crash b', 'handled b');
+    expect(seen).toEqual(['a 0', 'b 1', 'b 1']);
   });
 
   it('resets the memory of a node that crashes, and keeps everything else', () => {

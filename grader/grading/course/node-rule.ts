@@ -47,6 +47,8 @@ export interface NodeRule<Known, Shared, Memory, T extends ProtocolTypes = JsonT
 
 interface State<Known, Shared> {
   readonly nodes: { readonly [node: NodeId]: Known };
+  /** The same by `nodeIndex`, which is faster. Empty unless the rule watches `handled`. */
+  readonly byIndex: readonly (Known | undefined)[];
   readonly shared: Shared;
   exercised: boolean;
 }
@@ -70,10 +72,15 @@ export function nodeRule<Known = object, Shared = null, Memory = undefined>(
     ...(watches && { watches }),
     initial(context) {
       const judged = context.nodes.filter((node) => watches?.(node) ?? true);
-      const nodes = judged.map((node) => [node, withNewMemory(node, tracker.initial(node, context))]);
-      return { nodes: Object.fromEntries(nodes), shared: shared(context), exercised: false };
+      const nodes = Object.fromEntries(
+        judged.map((id) => [id, withNewMemory(id, tracker.initial(id, context)) as Known]),
+      );
+      const byIndex = kinds.has('handled') ? context.nodes.map((id) => nodes[id]) : [];
+      return { nodes, byIndex, shared: shared(context), exercised: false };
     },
-    on: Object.fromEntries([...kinds].map((kind) => [kind, inTurn(stages.flatMap((stage) => stage?.[kind] ?? []))])),
+    on: Object.fromEntries(
+      [...kinds].map((kind) => [kind, folding(kind, inTurn(stages.map((stage) => stage?.[kind])))]),
+    ),
     exercised: ({ exercised }) => exercised,
   });
 }
@@ -83,15 +90,23 @@ type Judge<Known, Shared> = (fact: Facts[FactKind], known: Known, shared: Shared
 type Stage<Known, Shared> = { readonly [K in FactKind]?: Judge<Known, Shared> } | undefined;
 
 /** Shows a fact to each function, until one finds a violation. */
-const inTurn =
-  <Known, Shared>(judges: readonly Judge<Known, Shared>[]) =>
-  (state: State<Known, Shared>, fact: Facts[FactKind]) => {
-    const known = state.nodes[fact.node];
+function inTurn<Known, Shared>(judges: readonly (Judge<Known, Shared> | undefined)[]): Judge<Known, Shared> {
+  return judges
+    .filter((judge) => judge !== undefined)
+    .reduce((first, second) => (fact, known, shared) => {
+      const judgement = first(fact, known, shared);
+      return typeof judgement === 'object' ? judgement : second(fact, known, shared) || judgement;
+    });
+}
+
+/** The fold's function for this kind of fact. */
+function folding<Known, Shared>(kind: FactKind, judge: Judge<Known, Shared>) {
+  const isHandled = kind === 'handled';
+  return (state: State<Known, Shared>, fact: Facts[FactKind]) => {
+    const known = isHandled ? state.byIndex[(fact as Facts['handled']).nodeIndex] : state.nodes[fact.node];
     if (known === undefined) return state;
-    for (const judge of judges) {
-      const judgement = judge(fact, known, state.shared);
-      if (typeof judgement === 'object') return judgement;
-      if (judgement === true) state.exercised = true;
-    }
-    return state;
+    const judgement = judge(fact, known, state.shared);
+    if (judgement === true) state.exercised = true;
+    return typeof judgement === 'object' ? judgement : state;
   };
+}

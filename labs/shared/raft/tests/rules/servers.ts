@@ -47,6 +47,7 @@ export const serverWithoutLog: Tracker<Tracked, RaftTypes> = {
     resumed: 0,
     contact: null,
     owed: [],
+    memory: undefined, // so that the servers of all rules have the same shape, which is faster
   }),
   before: {
     resume({ at }, server) {
