@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Json } from '#contract';
+import type { DetailedViolation } from '#course';
 import { RunState } from '#engine';
 import { picture } from '../../../labs/06-raft-replication/tests/picture.ts';
 
@@ -17,6 +18,11 @@ function pictureOf(...servers: { first?: number; entries: Json[]; snapshot?: Jso
 
 const entries = (count: number, term: number) => Array<Json>(count).fill({ term, command: { type: 'noop' } });
 
+const failureWith = (details: DetailedViolation['details']) => ({
+  violation: { rule: 'a-rule', nodes: [], effects: [], kind: undefined, details },
+  because: 'A violation.',
+});
+
 test('long logs are shown where they first conflict, and otherwise at their end', () => {
   const long = entries(1100, 1);
   expect(pictureOf({ entries: long }, { entries: [...entries(500, 1), ...entries(2, 2)] })).toEqual([
@@ -29,6 +35,17 @@ test('long logs are shown where they first conflict, and otherwise at their end'
   expect([columns?.slice(-9), ...rows]).toEqual(['1099 1100', 'snapshot 1 1', 'ends at 5']);
 });
 
+test('a report shows the entry that the violation is about, and explains how it is written', () => {
+  const storage = { keys: [], logs: [['log', 1, entries(100, 9)]] } as const;
+  const drawn = (details: DetailedViolation['details']) =>
+    new RunState([{ id: 's1', role: 'server', storage }]).picture(picture, failureWith(details));
+  expect(drawn({}).columns[0]).toBe('89');
+  expect(drawn({ index: 40 }).columns[0]).toBe('38');
+  expect(drawn({ own: { lastLogIndex: 20, lastLogTerm: 9 } }).columns[0]).toBe('18');
+  expect(drawn({ index: 40 }).legend).not.toContain('means index');
+  expect(drawn({ index: 40, term: 9 }).legend).toContain('40@9 means index 40, term 9.');
+});
+
 test('a program that stores nonsense still gets its picture', () => {
   const nonsense: Json[] = [null, 'x', { term: -1 }, { term: 2, command: { type: 'configuration', voters: 3 } }];
   expect(pictureOf({ entries: nonsense, snapshot: { lastIncludedIndex: 'all' } })).toEqual(['1 2 3 4', '0 0 0 2']);
@@ -38,10 +55,7 @@ test('a configuration names its servers in full, unless it would be cut off', ()
   const drawn = (voters: string[], next: string[]) => {
     const entry = { term: 10, command: { type: 'configuration', voters, next, learners: [] } };
     const storage = { keys: [], logs: [['log', 1, [entry]]] } as const;
-    const { rows } = new RunState([{ id: 's1', role: 'server', storage }]).picture(picture, {
-      violation: { rule: 'a-rule', nodes: [], effects: [], kind: undefined, details: {} },
-      because: 'A violation.',
-    });
+    const { rows } = new RunState([{ id: 's1', role: 'server', storage }]).picture(picture, failureWith({}));
     return rows[0]?.boxes[0]?.text;
   };
   const five = ['s1', 's2', 's3', 's4', 's5'];
