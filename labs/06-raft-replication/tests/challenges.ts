@@ -2,7 +2,7 @@
 import { type NodeId, type Ref, typed, Violation } from '#course';
 import * as raft from './index.ts';
 
-const { property } = typed<raft.ReplicationTypes>();
+const { nodeRule, property } = typed<raft.ReplicationTypes>();
 
 export const requestsTo = <Request>(node: NodeId, ...requests: Request[]) =>
   requests.map((request, at) => ({ at, node, request }));
@@ -24,7 +24,7 @@ interface Decisions {
  * Leader Completeness. The lab's rule checks it only at an election, but a player may just as well let the old leader
  * commit afterwards.
  */
-export const nothingIsLost = raft.logRule({
+export const nothingIsLost = nodeRule({
   id: 'nothing-is-lost',
   class: 'safety',
   rule: 'An entry that is committed in one term is in the log of the leader of every later term.',
@@ -32,13 +32,14 @@ export const nothingIsLost = raft.logRule({
   cause: 'The later leader was elected without the entry.',
   lecture: '06-raft-replication/notes.md#why-nothing-is-lost',
   goal: 'two terms have a leader',
+  perNode: raft.storedLog,
   shared: (): Decisions => ({ wins: {}, commits: {} }),
   on: {
     status(fact, { log }, decisions) {
       if (!raft.hasLed(fact)) return false;
       const { node, ref, before, after } = fact;
       const { term, commitIndex: index } = after;
-      decisions.wins[term] ??= { node, term, ref, log: { ...log, entries: log.entries.slice() } };
+      decisions.wins[term] ??= { node, term, ref, log: raft.copyOf(log) };
       const entryTerm = index > (before?.commitIndex ?? 0) ? raft.termAt(log, index) : undefined;
       if (entryTerm !== undefined) decisions.commits[term] = { node, term, ref, index, entryTerm };
       return lossIn(decisions, term) ?? Object.keys(decisions.wins).length > 1;

@@ -1,10 +1,11 @@
 /**
- * `#lab/06-raft-replication`: the rules, worlds and script words for replication. Most rules are built with
- * `log-rule.ts`.
+ * `#lab/06-raft-replication`: the rules, worlds and script words for replication. Most rules track the
+ * log that each server has stored (`rules/stored-log.ts`).
  */
 export * from '#lab/shared/raft';
 export { appendsIn, isRunning } from './causes/run.ts';
 export { sameTimeouts } from './causes/ties.ts';
+export * from './liberties.ts';
 export * from './protocol.ts';
 export * from './rules/answering.ts';
 export * from './rules/applied.ts';
@@ -15,14 +16,15 @@ export * from './rules/followers.ts';
 export * from './rules/history.ts';
 export * from './rules/latency.ts';
 export * from './rules/leaders.ts';
-export * from './rules/liberties.ts';
-export * from './rules/log-rule.ts';
 export * from './rules/majorities.ts';
 export * from './rules/progress.ts';
 export * from './rules/replies.ts';
 export * from './rules/safety.ts';
 export { Backlog } from './rules/slowness.ts';
 export * from './rules/snapshots.ts';
+export * from './rules/stored-log.ts';
+export { inSnapshot } from './rules/subjects.ts';
+export * from './rules/waits.ts';
 export type { Clients } from './worlds/clients.ts';
 export { INTERVAL, oldEntry, reliable, type Setup, servers, stormy, withClients } from './worlds/clusters.ts';
 export * from './worlds/crowd.ts';

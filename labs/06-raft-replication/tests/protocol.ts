@@ -16,8 +16,8 @@ import {
 } from '#course';
 import * as raft from '#lab/shared/raft';
 import { stall } from './causes/progress.ts';
-import { cause } from './causes/run.ts';
-import { lastEntryInSnapshot } from './causes/safety.ts';
+import { lastEntryInSnapshot } from './causes/snapshots.ts';
+import { omitsEmptyKeys, refusesOldRequests, replicationLiberties } from './liberties.ts';
 import * as answering from './rules/answering.ts';
 import { appliedInOrder, committedApplied } from './rules/applied.ts';
 import * as commits from './rules/commits.ts';
@@ -25,7 +25,6 @@ import { answeredInTime, appliedInTime, repairedInTime, repairGoesOn } from './r
 import * as followers from './rules/followers.ts';
 import { commandsNotDeferred } from './rules/latency.ts';
 import * as leaders from './rules/leaders.ts';
-import { omitsEmptyKeys, refusesOldRequests, replicationLiberties } from './rules/liberties.ts';
 import { linearizableStore } from './rules/linearizable.ts';
 import {
   appliedInTheEnd,
@@ -38,6 +37,15 @@ import * as replies from './rules/replies.ts';
 import * as safety from './rules/safety.ts';
 import { backlogCleared } from './rules/slowness.ts';
 import * as snapshots from './rules/snapshots.ts';
+
+/** For rules that ignore played servers, and for worlds that have none. */
+export interface ReplicationTypes {
+  readonly message: raft.RaftMessage;
+  readonly request: raft.ClientRequest;
+  readonly output: raft.ReplicationOutput;
+  readonly status: raft.ReplicationStatus;
+  readonly options: raft.ReplicationOptions;
+}
 
 const { crash, wait } = script;
 
@@ -107,7 +115,7 @@ const electionRules = raft.electionRulesKept(followers.entriesStored);
 /** The safety and liveness rules that part D checks again, now with snapshots. */
 export const earlierRules = keptRules('earlier', 'lab 05 and parts A to C', {
   source: 'Raft §7',
-  cause: [answering.timerNotReset, cause({ text: stall })],
+  cause: [answering.timerNotReset, stall],
   lecture: 'earlier-rules',
 });
 
@@ -117,7 +125,7 @@ export const keepsId = (rule: Rule): boolean =>
 
 const knowingSnapshots = (rule: AnyProperty): AnyProperty => ({
   ...rule,
-  cause: [cause({ text: lastEntryInSnapshot }), rule.cause].flat(),
+  cause: [lastEntryInSnapshot, rule.cause].flat(),
 });
 
 function withSnapshots(...more: AnyProperty[]): AnyProperty[] {

@@ -8,6 +8,7 @@ export {
   clientsStillAnswered,
   earlierRules,
   harmIn,
+  type MembershipTypes,
   partA,
   partB,
   partC,
@@ -24,14 +25,14 @@ export * from './rules/deadlines.ts';
 export * from './rules/in-force.ts';
 export * from './rules/leaving.ts';
 export * from './rules/overlap.ts';
-export * from './rules/property-tests.ts';
 export * from './rules/quorums.ts';
 export * from './rules/recovery.ts';
-export { isLeaving, type MembershipTypes, resultOf, without } from './rules/requests.ts';
+export { isLeaving, resultOf, without } from './rules/requests.ts';
 export * from './rules/slowness.ts';
 export * from './rules/transfers.ts';
 export { configuration, machines, stormy } from './worlds/clusters.ts';
 export { type Demand, type Kind, promises } from './worlds/domain.ts';
 export { anyRequest, knownPart } from './worlds/operator.ts';
+export * from './worlds/property-tests.ts';
 export * from './worlds/script-words.ts';
 export * from './worlds/second-faults.ts';

@@ -1,7 +1,6 @@
 /** The protocol's roles, the rules that each part checks, and the builders for its tests. */
 import {
   type AnyProperty,
-  type Facts,
   inherited,
   keptRules,
   type Protocol,
@@ -23,8 +22,16 @@ import * as leaving from './rules/leaving.ts';
 import { quorumsOverlap } from './rules/overlap.ts';
 import * as quorums from './rules/quorums.ts';
 import { changesMade, mixedClusterWorks, recovers } from './rules/recovery.ts';
-import { type MembershipTypes, statusIn } from './rules/requests.ts';
+import { type MembershipFacts, statusIn } from './rules/requests.ts';
 import * as transfers from './rules/transfers.ts';
+
+export interface MembershipTypes {
+  readonly message: raft.RaftMessage;
+  readonly request: raft.MembershipRequest;
+  readonly output: raft.MembershipOutput;
+  readonly status: raft.MembershipStatus;
+  readonly options: raft.MembershipOptions;
+}
 
 const { property } = typed<MembershipTypes>();
 
@@ -71,16 +78,16 @@ const mixed = withReference({ ...protocol, id: 'raft-mixed', roles: { server, re
 
 /** Hides the operator from a lab 06 rule, which should see only the clients. */
 function ofClients({ on, ...rule }: AnyProperty): AnyProperty {
-  const request = (state: unknown, fact: Facts<MembershipTypes>['request']) =>
+  const request = (state: unknown, fact: MembershipFacts['request']) =>
     'id' in fact.request ? state : on.request?.(state, fact);
-  const output = (state: unknown, fact: Facts<MembershipTypes>['output']) =>
+  const output = (state: unknown, fact: MembershipFacts['output']) =>
     'id' in fact.value ? state : on.output?.(state, fact);
   return property({ ...rule, on: { ...on, ...(on.request && { request }), ...(on.output && { output }) } });
 }
 
 const { onlyIn, isAmongVoters } = quorums;
 
-type Handler = raft.RaftFacts<MembershipTypes>['handled'];
+type Handler = MembershipFacts['handled'];
 
 /** A voter may adopt the message's term and stand for election in the same handler. */
 const isLateSuccessor = ({ message, before }: Handler): boolean =>

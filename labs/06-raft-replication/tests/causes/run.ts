@@ -1,14 +1,18 @@
-/** What the likely causes in `causes.ts` and `stalls.ts` ask of a failing run. They must hold in lab 07 too. */
-import { eventOf, type FailingRun, type NodeId, type RanHandler, typed } from '#course';
+/** What this lab's likely causes ask of a failing run. They must hold in lab 07 too. */
+import { eventOf, type FailingRun, type NodeId, type RanHandler } from '#course';
 import * as raft from '#lab/shared/raft';
-import type { ReplicationTypes } from '../rules/log-rule.ts';
+import type { ReplicationTypes } from '../protocol.ts';
 
 export type Run = FailingRun<ReplicationTypes>;
-export type Ran = RanHandler<ReplicationTypes>;
+export type Handler = RanHandler<ReplicationTypes>;
 export type Id = Pick<raft.ClientRequest, 'client' | 'seq'>;
 export type LeaderRequest = raft.AppendEntries | raft.InstallSnapshot;
 
-export const { cause } = typed<ReplicationTypes>();
+/** A finder that starts from the handler in which the rule is violated. */
+export const inHandler =
+  <Details = unknown>(find: (handler: Handler, run: Run, details: Details) => string | undefined) =>
+  (run: Run, details: Details): string | undefined =>
+    run.second && find(run.second, run, details);
 
 export const isRequest = (message?: raft.RaftMessage): message is LeaderRequest =>
   message?.type === 'appendEntries' || message?.type === 'installSnapshot';
@@ -19,6 +23,10 @@ export const isReply = (message?: raft.RaftMessage): message is raft.AppendReply
 export const isRefusal = (message?: raft.RaftMessage): boolean =>
   message?.type === 'appendReply' ? !message.success : message?.type === 'snapshotReply' && message.matchIndex === 0;
 
+/** Whether the request has entries or a snapshot. */
+export const isLoaded = (request: LeaderRequest): boolean =>
+  request.type === 'installSnapshot' || request.entries.length > 0;
+
 /** The last index that the request covers. */
 export const endOf = (request: LeaderRequest): number =>
   request.type === 'appendEntries' ? request.prevLogIndex + request.entries.length : request.lastIncludedIndex;
@@ -27,52 +35,43 @@ export const endOf = (request: LeaderRequest): number =>
 export const isOf = (id: Id, other: unknown): boolean =>
   Object(other).client === id.client && Object(other).seq === id.seq;
 
-/** The first number that the pattern captures in the violation's sentence; NaN if there is none. */
-export const numberIn = ({ because }: Run, pattern: RegExp): number => Number(pattern.exec(because)?.[1]);
-
-export const keyOf = (request: raft.ClientRequest): string => (request.type === 'read' ? request.key : request.op.key);
-
 /** The number of the event that sent this handler's message. */
-export const sentAt = ({ event }: Ran): number => (event.cause.kind === 'deliver' ? eventOf(event.cause.sent) : 0);
-
-export const isBoot = (handler?: Ran): boolean => handler?.event.cause.kind === 'start';
+export const sentAt = ({ event }: Handler): number => (event.cause.kind === 'deliver' ? eventOf(event.cause.sent) : 0);
 
 /** Completes "on …" with why the handler ran. */
-export function triggerOf({ request, message, from, timer }: Ran): string {
+export function triggerOf({ request, message, from, timer }: Handler): string {
   if (timer !== undefined) return `the timer \`${timer}\``;
   if (request !== undefined) return 'client' in request ? `a ${request.type}` : 'a request';
   if (message === undefined) return 'booting';
   return `${isRefusal(message) ? 'a refusal' : isReply(message) ? 'a reply' : message.type} from ${from}`;
 }
 
-export const appendsIn = ({ writes }: Pick<Ran, 'writes'>) =>
+export const appendsIn = ({ writes }: Pick<Handler, 'writes'>) =>
   writes.flatMap(({ op, lazy }) =>
     op.kind === 'append' && op.log === 'log' ? { index: op.index, lazy, ...raft.entryOf(op.value) } : [],
   );
 
-export const truncates = ({ writes }: Ran, index = Infinity): boolean =>
+export const truncates = ({ writes }: Handler, index = Infinity): boolean =>
   writes.some(({ op }) => op.kind === 'truncate' && op.log === 'log' && op.from <= index);
 
 /** No schema has checked it. */
-export const snapshotIn = ({ writes }: Ran) =>
+export const snapshotIn = ({ writes }: Handler) =>
   writes.flatMap(({ op }) => (op.kind === 'set' && op.key === 'snapshot' ? [op.value as raft.Snapshot] : [])).at(-1);
 
-export const appliedIn = ({ outputs }: Ran) => outputs.filter((it) => it.type === 'applied');
+export const appliedIn = ({ outputs }: Handler) => outputs.filter((it) => it.type === 'applied');
 
-function viewOf({ nodes }: Run, node: NodeId) {
-  const view = nodes.find((it) => it.node === node);
+function serverIn(run: Run, node: NodeId) {
+  const view = run.viewOf(node);
   if (view === undefined) throw new Error(`The run has no ${node}.`);
   return view;
 }
 
-export const statusOf = (run: Run, node: NodeId) => viewOf(run, node).status;
-
 /** In µs, like the times of events. */
-export const intervalOf = (run: Run, node: NodeId): number => 1000 * viewOf(run, node).options.heartbeatInterval;
+export const intervalOf = (run: Run, node: NodeId): number => 1000 * serverIn(run, node).options.heartbeatInterval;
 
 /** The server's log at the end of the run. `base` is its configuration at that moment. */
 export function logOf(run: Run, node: NodeId): raft.StoredLog {
-  const { log, first, stored, status } = viewOf(run, node);
+  const { log, first, stored, status } = serverIn(run, node);
   const { lastIncludedIndex = 0, lastIncludedTerm = 0 } = raft.fieldsOf(stored('snapshot'));
   const { configuration } = raft.fieldsOf(status);
   const everybody = { voters: run.nodes.map((it) => it.node), next: null, learners: [] };
@@ -86,7 +85,7 @@ export function logOf(run: Run, node: NodeId): raft.StoredLog {
 }
 
 /** The first of these handlers of a leader by which it has heard from a quorum, counting itself. */
-export function completesQuorum(run: Run, leader: NodeId, receipts: readonly Ran[]): Ran | undefined {
+export function completesQuorum(run: Run, leader: NodeId, receipts: readonly Handler[]): Handler | undefined {
   const { base } = logOf(run, leader);
   const heard = new Set<NodeId | undefined>([leader]);
   return receipts.find(({ from }) => heard.add(from) && raft.isQuorum(base, (id) => heard.has(id)));

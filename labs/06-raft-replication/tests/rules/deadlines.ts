@@ -2,13 +2,17 @@
  * The handout's deadlines in heartbeat intervals, for storms with one leader, short round trips and fast disks. Unlike
  * a rule that is judged at the end, they also hold under a load that never rests.
  */
-import { type NodeId, Overdue, type PropertyContext, type Ref, type Rule } from '#course';
+import { type NodeId, Overdue, optionsAt, type PropertyContext, type Ref, type Rule, typed } from '#course';
 import { lastIndexOf, type ReplicationStatus } from '#lab/shared/raft';
+import type { ReplicationTypes } from '../protocol.ts';
 import { Matches } from './commits.ts';
 import { commitLatency } from './latency.ts';
-import { logRule, optionsOf, type RaftFacts, type ReplicationTypes, ruleOf } from './log-rule.ts';
-import { clientsAnswered, followerRepaired, LATECOMER } from './progress.ts';
+import { clientsAnswered, followerRepaired } from './progress.ts';
 import { LONGEST_PAUSE, Progress } from './slowness.ts';
+import { type RaftFacts, ruleOf, storedLog } from './stored-log.ts';
+import { applicationOf, LATECOMER, repairSlow, repairStuck, replyTo } from './waits.ts';
+
+const { nodeRule } = typed<ReplicationTypes>();
 
 interface Deadline {
   readonly context: PropertyContext<ReplicationTypes>;
@@ -43,9 +47,10 @@ const ENTRIES = 400;
 
 /** A follower that misses the deadline is either slow or stuck, and each is for a different rule to report. */
 const repairing = (rule: Rule, reports: 'slow' | 'stuck') =>
-  logRule({
+  nodeRule({
     ...rule,
     goal: 'all followers catch up after the network heals',
+    perNode: storedLog,
     shared: (context) => ({ ...shared(context), progress: new Progress(), progressAt: new Map<NodeId, number>() }),
     on: {
       ...followServers,
@@ -56,7 +61,7 @@ const repairing = (rule: Rule, reports: 'slow' | 'stuck') =>
       handled({ node, at, ref, after }, { log }, deadline) {
         const { context, up, owed, progressAt } = deadline;
         if (owed === null || at <= 1000 * (context.healAt ?? 0)) return false;
-        const { heartbeatInterval } = optionsOf(context, node);
+        const { heartbeatInterval } = optionsAt(context, node);
         if (owed === undefined) {
           if (after.role !== 'leader') return false;
           const ms = heartbeatInterval * INTERVALS * Math.max(1, lastIndexOf(log) / ENTRIES);
@@ -69,11 +74,12 @@ const repairing = (rule: Rule, reports: 'slow' | 'stuck') =>
         const isSlow = at - (progressAt.get(behind) ?? 0) <= 1000 * LONGEST_PAUSE * heartbeatInterval;
         if (!isSlow) deadline.owed = null;
         if (reports !== (isSlow ? 'slow' : 'stuck')) return false;
-        const because =
-          `After the network healed, the leader had committed index ${owed.index}. ` +
-          `${Math.round(owed.ms + (at - owed.by) / 1000)} ms later, ${behind} has commitIndex ${status.commitIndex}` +
-          (isSlow ? ', although it makes steady progress.' : '.');
-        return new Overdue({ nodes: [behind], must: `commit index ${owed.index}`, since: owed.ref }, because);
+        const { index } = owed;
+        const ms = Math.round(owed.ms + (at - owed.by) / 1000);
+        return new Overdue(
+          { nodes: [behind], must: `commit index ${index}`, absent: { kind: 'status' }, since: owed.ref },
+          (isSlow ? repairSlow : repairStuck)({ node: behind, index, commitIndex: status.commitIndex, ms }),
+        );
       },
     },
   });
@@ -86,9 +92,10 @@ export const repairedInTime = repairing(commitLatency, 'slow');
  * has one.
  */
 const inTime = (rule: Rule, output: 'applied' | 'reply', intervals: { command: number; read?: number }) =>
-  logRule({
+  nodeRule({
     ...rule,
     goal: 'an idle leader serves a request while others follow',
+    perNode: storedLog,
     memory: () => new Matches(),
     shared,
     on: {
@@ -102,7 +109,7 @@ const inTime = (rule: Rule, output: 'applied' | 'reply', intervals: { command: n
         if (request.client !== LATECOMER || deadline.owed !== undefined || allowed === undefined) return;
         if (status?.role !== 'leader' || status.commitIndex < index) return;
         if (memory.followersWith(index, status.term).length + 1 < up.size) return;
-        const ms = allowed * optionsOf(context, node).heartbeatInterval;
+        const ms = allowed * optionsAt(context, node).heartbeatInterval;
         deadline.owed = { leader: node, index, ms, by: at + 1000 * ms, ref };
       },
       output({ value }, _, deadline) {
@@ -116,8 +123,9 @@ const inTime = (rule: Rule, output: 'applied' | 'reply', intervals: { command: n
         const because =
           `The leader was idle when the request from ${LATECOMER} arrived. ` +
           `${Math.round(owed.ms)} ms later it has still not ${output === 'reply' ? 'replied' : 'applied the command'}.`;
-        const duty = output === 'reply' ? `reply to ${LATECOMER}` : 'apply the command';
-        return new Overdue({ nodes: [owed.leader], must: duty, since: owed.ref }, because);
+        const must = output === 'reply' ? `reply to ${LATECOMER}` : 'apply the command';
+        const absent = (output === 'reply' ? replyTo : applicationOf)({ client: LATECOMER });
+        return new Overdue({ nodes: [owed.leader], must, absent, since: owed.ref }, because);
       },
     },
   });

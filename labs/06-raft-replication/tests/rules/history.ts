@@ -2,6 +2,7 @@
  * What a history of commands implies. This file does not know what the operations do. It puts each one to the model
  * that the linearizability checker uses, so that all rules share one definition of the store.
  */
+
 import { type RegisterInput, register } from '#course';
 import type { ClientRequest, Command, Entry, Snapshot } from '#lab/shared/raft';
 
@@ -15,6 +16,8 @@ export function inputOf(request: ClientRequest | ClientCommand): RegisterInput &
   if (op.type === 'cas') return { kind: op.type, key: op.key, from: op.old, to: op.value };
   return { kind: op.type, key: op.key, value: op.value };
 }
+
+export const keyOf = (request: ClientRequest): string => (request.type === 'read' ? request.key : request.op.key);
 
 const model = register('');
 

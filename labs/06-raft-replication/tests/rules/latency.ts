@@ -4,21 +4,28 @@
  * heals).
  */
 import {
+  causeOf,
   type Micros,
   micros,
   millisBetween,
   type NodeId,
   Overdue,
+  optionsAt,
   type PropertyContext,
   type Ref,
   type Rule,
   toMillis,
+  typed,
 } from '#course';
 import { lastIndexOf, type ReplicationStatus } from '#lab/shared/raft';
-import { deferral, pausedRepair, stall } from '../causes/progress.ts';
-import { cause } from '../causes/run.ts';
+import { deferral, pausedRepair } from '../causes/latency.ts';
+import { stall } from '../causes/progress.ts';
+import type { ReplicationTypes } from '../protocol.ts';
 import { Matches } from './commits.ts';
-import { logRule, optionsOf, type RaftFacts, type ReplicationTypes } from './log-rule.ts';
+import { type RaftFacts, storedLog } from './stored-log.ts';
+import { applicationOf, catchesUpSlowly, repairSlow, replyTo, stillCatchingUp } from './waits.ts';
+
+const { nodeRule } = typed<ReplicationTypes>();
 
 export const commitLatency: Rule = {
   id: 'commit-latency',
@@ -28,15 +35,9 @@ export const commitLatency: Rule = {
     'requests follow. A follower that is catching up does so in time.',
   source: 'Raft §9.3',
   cause: [
-    cause({ saying: ['steady progress', 'too long to catch up'], text: pausedRepair }),
-    cause({ saying: ['too long to catch up'], text: stall }),
-    {
-      saying: ['with a deferred command'],
-      text:
-        'Appending, sending and counting a command must not wait for the next heartbeat. If you batch with a timer, ' +
-        'it must be shorter than half a heartbeatInterval, and later requests must not postpone it.',
-    },
-    cause({ text: deferral }),
+    { kinds: [repairSlow, stillCatchingUp, catchesUpSlowly], text: pausedRepair },
+    causeOf(catchesUpSlowly, stall),
+    deferral,
   ],
   lecture: 'costs',
 };
@@ -82,9 +83,10 @@ interface Cluster {
 }
 
 /** Whatever has happened before, a leader must be back to full speed once its followers have caught up. */
-export const commandsNotDeferred = logRule({
+export const commandsNotDeferred = nodeRule({
   ...commitLatency,
   goal: 'an idle leader receives a command and applies it',
+  perNode: storedLog,
   memory: () => new Matches(),
   shared: (context): Cluster => ({ context, up: new Map(), network: new Network(), timed: null }),
   on: {
@@ -110,7 +112,7 @@ export const commandsNotDeferred = logRule({
       // Allow two heartbeats to recover what was lost before the network healed.
       if (
         cluster.timed === null &&
-        toMillis(at) > (context.healAt ?? 0) + 2 * optionsOf(context, node).heartbeatInterval
+        toMillis(at) > (context.healAt ?? 0) + 2 * optionsAt(context, node).heartbeatInterval
       ) {
         const last = lastIndexOf(log);
         const done = [node, ...memory.followersWith(last, status.term)];
@@ -126,12 +128,13 @@ export const commandsNotDeferred = logRule({
       const asked = timed.get(key);
       if (asked === undefined || !timed.delete(key)) return false;
       const deferred = millisBetween(asked.silence, network.silenceAt(at));
-      const { heartbeatInterval } = optionsOf(context, node);
+      const { heartbeatInterval } = optionsAt(context, node);
       if (deferred <= heartbeatInterval / 2 + 1) return true;
       const because =
         `${node} deferred a command for ${Math.round(deferred)} ms while no message was in flight. ` +
         `Its heartbeat interval is ${heartbeatInterval} ms.`;
-      return new Overdue({ nodes: [node], must: 'apply the command', since: asked.ref, until: ref }, because);
+      const absent = (value.type === 'reply' ? replyTo : applicationOf)(about);
+      return new Overdue({ nodes: [node], must: 'apply the command', absent, since: asked.ref, until: ref }, because);
     },
   },
 });

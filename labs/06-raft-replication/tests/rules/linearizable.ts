@@ -1,10 +1,9 @@
 /** The store as its clients see it (§8). */
 import { type AnyProperty, type Facts, keyValue, linearizable, type Ref, typed } from '#course';
 import { type ClientRequest, isJudged } from '#lab/shared/raft';
-import { cause } from '../causes/run.ts';
-import { executedAgain, staleRead } from '../causes/safety.ts';
+import { executedAgain, staleRead } from '../causes/replies.ts';
+import type { ReplicationTypes } from '../protocol.ts';
 import { inputOf } from './history.ts';
-import type { ReplicationTypes } from './log-rule.ts';
 import { Operations, type Reply } from './replies.ts';
 import { Witness } from './witness.ts';
 
@@ -20,7 +19,7 @@ export function linearizableStore(judged: 'end' | 'answers' | 'doubling'): AnyPr
     isGuarantee: true,
     rule: 'Each operation appears to take effect at a single instant between its request and its reply.',
     source: 'Raft §8; Herlihy & Wing 1990',
-    cause: [cause({ text: staleRead }), cause({ text: executedAgain })],
+    cause: [staleRead, executedAgain],
     lecture: '06b-raft-services/notes.md#reads',
     model: keyValue(),
     invoke(fact: Facts['request']) {
@@ -40,7 +39,7 @@ export function linearizableStore(judged: 'end' | 'answers' | 'doubling'): AnyPr
     readonly answered: Set<Ref>;
     readonly witness: Witness;
   };
-  // biome-ignore lint/suspicious/noExplicitAny: the checker's steps return the `State` that they receive, but have a narrower type
+  // biome-ignore lint/suspicious/noExplicitAny: the checker's type for `State` lacks the added fields
   return property<any>({
     ...checker,
     kind: 'always',

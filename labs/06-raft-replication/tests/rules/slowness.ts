@@ -1,8 +1,10 @@
 /** Tells a slow leader from one that is stuck. Missing a deadline with steady progress is only a cost. */
-import { type Facts, type NodeId, Overdue, type PropertyContext, type Ref, typed } from '#course';
+import { type Facts, type NodeId, Overdue, optionsAt, type PropertyContext, type Ref, typed } from '#course';
 import { isFromLeader, isJudged, type RaftMessage } from '#lab/shared/raft';
+import type { ReplicationTypes } from '../protocol.ts';
 import { commitLatency } from './latency.ts';
-import { acknowledged, appended, optionsOf, type ReplicationTypes } from './log-rule.ts';
+import { acknowledged, acknowledgement, appended } from './stored-log.ts';
+import { stillCatchingUp } from './waits.ts';
 
 const { property } = typed<ReplicationTypes>();
 
@@ -32,7 +34,7 @@ export class Progress {
 
 /** The longest heartbeat interval of the judged servers, in µs. */
 const intervalOf = (context: PropertyContext<ReplicationTypes>): number =>
-  1000 * Math.max(...context.nodes.filter(isJudged).map((node) => optionsOf(context, node).heartbeatInterval));
+  1000 * Math.max(...context.nodes.filter(isJudged).map((node) => optionsAt(context, node).heartbeatInterval));
 
 /** Watches, from some time on, whether a leader works through old entries. Times are in µs. */
 export class Backlog {
@@ -48,7 +50,7 @@ export class Backlog {
   private readonly age: number;
 
   constructor(context: PropertyContext<ReplicationTypes>, watchesFrom: number) {
-    const timeouts = context.nodes.filter(isJudged).map((node) => optionsOf(context, node).electionTimeoutMin);
+    const timeouts = context.nodes.filter(isJudged).map((node) => optionsAt(context, node).electionTimeoutMin);
     const roundTrip = (1000 * Math.min(...timeouts)) / 10;
     this.age = intervalOf(context) + roundTrip;
     this.longestPause = LONGEST_PAUSE * intervalOf(context);
@@ -56,10 +58,10 @@ export class Backlog {
   }
 
   /**
-   * The latest step through a backlog, if it is recent enough to be steady progress. The first message on each link
-   * always looks like such a step, so ask only well after the watch has begun.
+   * The latest progress through a backlog, if it is recent enough to be steady. The first message on each link
+   * always looks like progress, so ask only well after the watch has begun.
    */
-  stepBefore(now: number) {
+  progressBefore(now: number) {
     return this.latest !== undefined && now - this.latest.at <= this.longestPause ? this.latest : undefined;
   }
 
@@ -91,7 +93,7 @@ class Ending extends Backlog {
 
   /** A follower for which a stable leader is still working through a backlog. */
   get catchingUp(): NodeId | undefined {
-    return this.terms.size === 1 ? this.stepBefore(this.until)?.follower : undefined;
+    return this.terms.size === 1 ? this.progressBefore(this.until)?.follower : undefined;
   }
 }
 
@@ -122,7 +124,9 @@ export const backlogCleared = property<Watched>({
   on: followEnding,
   missing({ ending: { catchingUp } }) {
     if (catchingUp === undefined) return undefined;
-    const because = `${catchingUp} makes steady progress, but is still catching up at the end of the run.`;
-    return new Overdue({ nodes: [catchingUp], must: 'catch up', since: 'last-fault' }, because);
+    return new Overdue(
+      { nodes: [catchingUp], must: 'catch up', absent: acknowledgement, since: 'last-fault' },
+      stillCatchingUp({ node: catchingUp }),
+    );
   },
 });

@@ -3,6 +3,7 @@
  * each read at some point while it is pending. Correct programs always have such an order, whereas a search can run out
  * of steps when many appends are unanswered.
  */
+
 import type { ClientRequest, ReplicationOutput } from '#lab/shared/raft';
 import { covers, extend, historyOf, valueIn } from './history.ts';
 

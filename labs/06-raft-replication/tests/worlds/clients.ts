@@ -1,8 +1,9 @@
 /** The client workload of a storm. Each client performs one operation at a time and searches for the leader. */
 import { type Draw, type NodeId, typed, type Workload, type WorkloadReaction } from '#course';
 import type { ClientRequest } from '#lab/shared/raft';
-import type { ReplicationTypes } from '../rules/log-rule.ts';
-import { LATECOMER, lateIndexOf } from '../rules/progress.ts';
+import type { ReplicationTypes } from '../protocol.ts';
+import { lateIndexOf } from '../rules/progress.ts';
+import { LATECOMER } from '../rules/waits.ts';
 
 const { workload } = typed<ReplicationTypes>();
 

@@ -16,7 +16,7 @@ import {
   type WorldPlan,
 } from '#course';
 import * as raft from '#lab/shared/raft';
-import type { ReplicationTypes } from '../rules/log-rule.ts';
+import type { ReplicationTypes } from '../protocol.ts';
 import { areDone, type ClientMix, type Clients, clients } from './clients.ts';
 import { promises } from './domain.ts';
 

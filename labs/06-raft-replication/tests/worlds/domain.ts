@@ -1,7 +1,7 @@
 /** What the handout promises about the worlds of this lab. Storms draw from it. */
 import { type Features, type FirstRequests, typed, type WorldPlan } from '#course';
 import { type ClientRequest, isJudged, promises as ofElections } from '#lab/shared/raft';
-import type { ReplicationTypes } from '../rules/log-rule.ts';
+import type { ReplicationTypes } from '../protocol.ts';
 
 const { domain } = typed<ReplicationTypes>();
 

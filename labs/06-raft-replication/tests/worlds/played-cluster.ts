@@ -7,7 +7,7 @@ import type { Draw, DrawSequence, NodeId } from '#course';
 import { repeated } from '#course';
 import * as raft from '#lab/shared/raft';
 import { dataOf } from '../rules/history.ts';
-import { acknowledged } from '../rules/log-rule.ts';
+import { acknowledged } from '../rules/stored-log.ts';
 import { Crowd, commandOf, counterStart } from './crowd.ts';
 import { LARGE } from './domain.ts';
 import { PlayedNetwork } from './played-network.ts';

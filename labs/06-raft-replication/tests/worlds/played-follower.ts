@@ -1,7 +1,7 @@
 /** A world for scripts in which the test plays p1 as a follower that answers s1 by itself. */
 import { type NodePlan, type PlannedWorld, typed } from '#course';
 import type { RaftMessage, ReplicationOptions } from '#lab/shared/raft';
-import type { ReplicationTypes } from '../rules/log-rule.ts';
+import type { ReplicationTypes } from '../protocol.ts';
 import { PlayedServer } from './played-server.ts';
 import { messagesOf } from './script-words.ts';
 

@@ -4,8 +4,9 @@
  */
 import { type Draw, drawFaults, type Fault, type PlannedWorld, type RequestPlan, repeated, typed } from '#course';
 import * as raft from '#lab/shared/raft';
-import type { ReplicationTypes } from '../rules/log-rule.ts';
-import { LATECOMER, lateIndexOf } from '../rules/progress.ts';
+import type { ReplicationTypes } from '../protocol.ts';
+import { lateIndexOf } from '../rules/progress.ts';
+import { LATECOMER } from '../rules/waits.ts';
 import { servers } from './clusters.ts';
 import { Crowd, SNAPSHOT_SIZE, sizeUpTo } from './crowd.ts';
 import { LARGE, ranges } from './domain.ts';

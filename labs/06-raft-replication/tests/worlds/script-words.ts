@@ -7,9 +7,11 @@
  */
 import { type Instruction, type NodeId, type Script, script, typed, type Watch } from '#course';
 import * as raft from '#lab/shared/raft';
+import type { ReplicationTypes } from '../protocol.ts';
+import { timesOutDespiteLeader } from '../rules/answering.ts';
 import { dataAfter } from '../rules/history.ts';
-import type { ReplicationTypes } from '../rules/log-rule.ts';
 import { Progress } from '../rules/slowness.ts';
+import { doesNotApply, doesNotCommit } from '../rules/waits.ts';
 import { INTERVAL, oldEntry } from './clusters.ts';
 
 const { whereMessage, whereOutput } = typed<ReplicationTypes>();
@@ -61,7 +63,7 @@ export const emptying = messagesOf(1, [1, 1, 1, 1, 1], undefined, (seq, term) =>
 export const keepsFollower = (messages: readonly raft.RaftMessage[]): Script =>
   messages.map((message) => [
     ask('p1', { to: 's1', message }),
-    never(raft.becomes('s1', 'candidate'), INTERVAL, `s1 times out although its leader sends it ${message.type}.`),
+    never(raft.becomes('s1', 'candidate'), INTERVAL, timesOutDespiteLeader({ node: 's1', type: message.type })),
   ]);
 
 // ── Clients ─────────────────────────────────────────────────────────────────────────────────────────────────────────
@@ -125,7 +127,7 @@ export const mustApply = (node: NodeId, request: raft.ClientRequest, within = PA
   expect(
     applies(node, request),
     within,
-    `${node} does not apply command ${request.seq} from ${request.client} within ${within} ms.`,
+    doesNotApply({ node, client: request.client, seq: request.seq, within }),
     afterReplication(node),
   );
 
@@ -184,7 +186,7 @@ export const catchesUp = (node: NodeId, index: number, within = REPAIR): Instruc
   expect(
     status(node, (it) => it.commitIndex >= index),
     within,
-    `After ${within} ms, ${node} has still not committed index ${index}.`,
+    doesNotCommit({ node, index, within }),
     afterReplication(node),
   );
 

@@ -1,7 +1,7 @@
 /** A world for storms in which a follower needs repair, and a second fault strikes in the middle of it. */
 import { type Draw, drawFaults, type Fault, type FaultProfile, type Json, type PlannedWorld, typed } from '#course';
 import type { ElectionOptions } from '#lab/shared/raft';
-import type { ReplicationTypes } from '../rules/log-rule.ts';
+import type { ReplicationTypes } from '../protocol.ts';
 import { stormy } from './clusters.ts';
 
 const { whereMessage } = typed<ReplicationTypes>();

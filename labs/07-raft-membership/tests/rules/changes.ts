@@ -1,166 +1,233 @@
 /** When a leader may append a configuration, and which one (thesis §4.1, §4.2.1; §6 of the paper). */
-import type { Rule } from '#course';
+import {
+  causeOf,
+  type Evidence,
+  type Judgement,
+  type Millis,
+  millisBetween,
+  type NodeId,
+  showMs,
+  typed,
+  Violation,
+  violationKind,
+} from '#course';
 import * as raft from '#lab/06-raft-replication';
-import { appendedEarly, askedFor, promotedLate, promotedOnRefusal } from '../causes/safety.ts';
-import { type Appending, describeRequest, type Leader, leaderRule, leadsTo, resultOf } from './requests.ts';
+import { appendedEarly, askedFor, promotedLate, promotedOnRefusal } from '../causes/changes.ts';
+import type { MembershipTypes } from '../protocol.ts';
+import { type Appending, type Leader, leaders } from './leaders.ts';
+import { describeRequest, differingList, leadsTo, resultOf } from './requests.ts';
 
-interface Step extends Appending, Omit<Leader<null>, 'memory'> {
+const { nodeRule } = typed<MembershipTypes>();
+
+/** A leader appends a configuration. Its log and its `leadership` have not been updated yet. */
+interface Change extends Appending {
   readonly configuration: raft.Configuration;
   readonly previous: raft.Configuration;
-  /** "s1 appends 3@1 ({s1,s2})" */
-  readonly appends: string;
+  readonly leader: Leader;
 }
 
-/** What is wrong with the step, as a sentence. */
-type Check = (step: Step) => string | undefined;
+/** For `on.write`. */
+const eachChange =
+  (judge: (change: Change) => Judgement) =>
+  (_: unknown, leader: Leader): Judgement => {
+    const { appending, log } = leader;
+    const configuration = appending?.configuration;
+    if (appending === undefined || configuration === undefined) return false;
+    return judge({ ...appending, configuration, previous: raft.configurationOf(log), leader });
+  };
+
+/** The details of a violation by a change. */
+interface Appended extends raft.AtEntry {
+  readonly previous: raft.Configuration;
+}
+
+const detailsOf = ({ node, index, entry, previous }: Change): Appended => ({ ...entry, node, index, previous });
+
+/** "s1 appends 3@1 ({s1,s2})" */
+const appends = (it: Appended) => `${it.node} appends ${raft.describeEntry(it.index, it)}`;
+const appendsAfter = (it: Appended) => `${appends(it)} after ${raft.describeConfiguration(it.previous)}.`;
 
 const sameVoters = (one: raft.Configuration, other: raft.Configuration): boolean =>
   raft.sameConfiguration({ ...one, learners: [] }, { ...other, learners: [] });
 
-/** An entry that changes nothing is as good as a no-op. */
-const isAsAsked =
-  (isSame: typeof sameVoters): Check =>
-  ({ appends, configuration, previous, office }) => {
-    if (isSame(configuration, previous)) return undefined;
-    const after = `${appends} after ${raft.describeConfiguration(previous)}.`;
-    if (previous.next !== null) {
-      const last = { voters: previous.next, next: null, learners: previous.learners };
-      return isSame(configuration, last) ? undefined : `${after} Only ${raft.describeConfiguration(last)} may follow.`;
-    }
-    const open = [...office.open.values()];
-    const results = open.flatMap((it) => (it.type === 'transfer' ? [] : (resultOf(it, previous) ?? [])));
-    if (results.some((result) => isSame(result, configuration))) return undefined;
-    if (open.length === 0) return `${after} No request is open.`;
-    return `${after} No open request asks for this change. Open: ${open.map(describeRequest).join(', ')}.`;
-  };
+/** Which configurations count as one. An entry that changes nothing is as good as a no-op. */
+type IsSame = typeof sameVoters;
 
-/** `isSame`: which configurations count as one. */
-const isOnlyChange =
-  (isSame: typeof sameVoters): Check =>
-  ({ node, appends, configuration, previous, log, office }) => {
-    if (isSame(configuration, previous)) return undefined;
-    let index = raft.configurationIndexOf(log);
-    while (index > log.snapshotIndex && isSame(raft.configurationOf(log, index - 1), previous))
-      index = raft.configurationIndexOf(log, index - 1);
-    if (index <= log.snapshotIndex || office.hasCommitted(index, node, previous)) return undefined;
-    const having = raft.describeVotes(new Set([node, ...office.matches.followersWith(index, office.term)]), previous);
-    return (
-      `${appends}. The configuration before it, at index ${index}, is not committed. ` +
-      `According to the replies in term ${office.term}, these servers have it: ${having}.`
-    );
-  };
+const leavesJointWrongly = violationKind(
+  (it: Appended & { last: raft.Configuration }) =>
+    `${appendsAfter(it)} Only ${raft.describeConfiguration(it.last)} may follow.`,
+);
 
-const hasOwnCommit =
-  (isSame: typeof sameVoters): Check =>
-  ({ node, appends, configuration, previous, office }) => {
-    const [first] = office.own;
-    if (isSame(configuration, previous) || previous.next !== null) return undefined;
-    if (first && office.hasCommitted(first.index, node, previous)) return undefined;
-    return `${appends}, before it has committed an entry from term ${office.term}.`;
-  };
+const changesUnasked = violationKind((it: Appended) => `${appendsAfter(it)} No request is open.`);
 
-function areCaughtUp(step: Step): string | undefined {
-  const { appends, configuration, previous, office, options } = step;
+const changesOtherwise = violationKind(
+  (it: Appended & { open: readonly raft.OperatorRequest[] }) =>
+    `${appendsAfter(it)} No open request asks for this change. Open: ${it.open.map(describeRequest).join(', ')}.`,
+);
+
+/** The first list in which the change differs from the only configuration that it could be, if there is just one. */
+function wrongList({ ref, configuration }: Change, [expected, other]: readonly raft.Configuration[]): Evidence {
+  if (expected === undefined || other !== undefined) return { facts: [ref] };
+  return { facts: [ref], subject: { kind: 'write', ...differingList(configuration, expected, 'value', 'command') } };
+}
+
+function notAsAsked(change: Change, isSame: IsSame): Violation | undefined {
+  const { ref, configuration, previous, leader } = change;
+  if (isSame(configuration, previous)) return undefined;
+  if (previous.next !== null) {
+    const last = { voters: previous.next, next: null, learners: previous.learners };
+    if (isSame(configuration, last)) return undefined;
+    return new Violation(wrongList(change, [last]), leavesJointWrongly({ ...detailsOf(change), last }));
+  }
+  const open = [...leader.leadership.open.values()];
+  const results = open.flatMap((it) => (it.type === 'transfer' ? [] : (resultOf(it, previous) ?? [])));
+  if (results.some((result) => isSame(result, configuration))) return undefined;
+  if (open.length === 0) return new Violation({ facts: [ref] }, changesUnasked(detailsOf(change)));
+  return new Violation(wrongList(change, results), changesOtherwise({ ...detailsOf(change), open }));
+}
+
+/** `uncommitted`: the index of the previous configuration. */
+const overlapsChange = violationKind(
+  (it: Appended & raft.Counted & { uncommitted: number; leaderTerm: number }) =>
+    `${appends(it)}. The configuration before it, at index ${it.uncommitted}, is not committed. ` +
+    `According to the replies in term ${it.leaderTerm}, these servers have it: ` +
+    `${raft.describeVotes(it.votes, it.cluster)}.`,
+);
+
+function duringOtherChange(change: Change, isSame: IsSame): Violation | undefined {
+  const { node, ref, configuration, previous } = change;
+  const { log, leadership } = change.leader;
+  if (isSame(configuration, previous)) return undefined;
+  let index = raft.configurationIndexOf(log);
+  while (index > log.snapshotIndex && isSame(raft.configurationOf(log, index - 1), previous))
+    index = raft.configurationIndexOf(log, index - 1);
+  if (index <= log.snapshotIndex || leadership.hasCommitted(index, node, previous)) return undefined;
+  const leaderTerm = leadership.term;
+  const votes = [node, ...leadership.matches.followersWith(index, leaderTerm)];
+  return new Violation(
+    { facts: [ref] },
+    overlapsChange({ ...detailsOf(change), uncommitted: index, leaderTerm, votes, cluster: previous }),
+  );
+}
+
+const changesBeforeOwnCommit = violationKind(
+  (it: Appended & { leaderTerm: number }) =>
+    `${appends(it)}, before it has committed an entry from term ${it.leaderTerm}.`,
+);
+
+function beforeOwnCommit(change: Change, isSame: IsSame): Violation | undefined {
+  const { node, ref, configuration, previous } = change;
+  const { leadership } = change.leader;
+  const [first] = leadership.own;
+  if (isSame(configuration, previous) || previous.next !== null) return undefined;
+  if (first && leadership.hasCommitted(first.index, node, previous)) return undefined;
+  return new Violation({ facts: [ref] }, changesBeforeOwnCommit({ ...detailsOf(change), leaderTerm: leadership.term }));
+}
+
+type Promotion = Appended & { readonly learner: NodeId };
+
+const promotesUnheard = violationKind(
+  (it: Promotion & { leaderTerm: number }) =>
+    `${appends(it)}. It has received no success reply from ${it.learner} in term ${it.leaderTerm}.`,
+);
+
+const promotesSilent = violationKind(
+  (it: Promotion & { ms: Millis }) =>
+    `${appends(it)}. It has received no success reply from ${it.learner} for ${showMs(it.ms)}.`,
+);
+
+const promotesLagging = violationKind(
+  (it: Promotion & { had: number; isInherited: boolean; maxEntries: number }) =>
+    `${appends(it)}. It has had index ${it.had} ${it.isInherited ? 'since before it won' : 'for a long time'}, but ` +
+    `${it.learner} has not even acknowledged index ${it.had - it.maxEntries}, and maxEntries is ${it.maxEntries}.`,
+);
+
+function notCaughtUp(change: Change): Violation | undefined {
+  const { ref, at, configuration, previous } = change;
+  const { leadership, options } = change.leader;
+  const { maxEntries } = options;
   const patience = 2 * options.electionTimeoutMax;
-  const isOld = (moment: raft.Moment) => raft.isOverdue(patience, moment, step, { options, resumed: office.resumed });
-  const old = office.own.findLast(isOld);
-  const had = old?.index ?? (office.own[0] ?? step).index - 1;
-  const needed = had - options.maxEntries;
+  const timed = { options, resumed: leadership.resumed };
+  const isOld = (moment: raft.Moment) => raft.isOverdue(patience, moment, change, timed);
+  const old = leadership.own.findLast(isOld);
+  const had = old?.index ?? (leadership.own[0] ?? change).index - 1;
+  const needed = had - maxEntries;
   for (const learner of previous.learners.filter((id) => raft.isVoter(configuration, id))) {
-    const heard = office.heard.get(learner);
+    const promotion = { ...detailsOf(change), learner };
+    const heard = leadership.heard.get(learner);
     if (heard === undefined)
-      return `${appends}. It has received no success reply from ${learner} in term ${office.term}.`;
+      return new Violation({ facts: [ref] }, promotesUnheard({ ...promotion, leaderTerm: leadership.term }));
     if (isOld(heard))
-      return `${appends}. It has received no success reply from ${learner} for ${raft.elapsed(heard, step)}.`;
-    if (needed > 0 && !office.matches.followersWith(needed, office.term).includes(learner))
-      return (
-        `${appends}. It has had index ${had} ${old ? 'for a long time' : 'since before it won'}, but ${learner} has ` +
-        `not even acknowledged index ${needed}, and maxEntries is ${options.maxEntries}.`
-      );
+      return new Violation({ facts: [ref] }, promotesSilent({ ...promotion, ms: millisBetween(heard.at, at) }));
+    if (needed > 0 && !leadership.matches.followersWith(needed, leadership.term).includes(learner))
+      return new Violation({ facts: [ref] }, promotesLagging({ ...promotion, had, isInherited: !old, maxEntries }));
   }
   return undefined;
 }
 
-/** Whether the step starts or ends joint consensus, or should. */
-function isJoint({ previous, configuration, office }: Step): boolean {
-  const open = [...office.open.values()];
+/** Whether the change starts or ends joint consensus, or should. */
+function isJoint({ previous, configuration, leader }: Change): boolean {
+  const open = [...leader.leadership.open.values()];
   const asked = open.find((it) => leadsTo(it, previous, configuration)) ?? open.find((it) => it.type === 'reconfigure');
   return previous.next !== null || asked?.type === 'reconfigure';
 }
 
-interface ChangeRule extends Rule {
-  readonly goal: string;
-  readonly checks: readonly Check[];
-  /** Default: every step that it judges. */
-  readonly reaches?: (step: Step) => boolean;
-  /** Whether it judges only joint steps, or only the others. Default: all. */
-  readonly joint?: boolean;
-}
-
-const changeRule = ({ checks, reaches, joint, ...rule }: ChangeRule) =>
-  leaderRule({
-    ...rule,
-    append(appending, leader) {
-      const { node, index, entry, configuration } = appending;
-      if (configuration === undefined) return false;
-      const appends = `${node} appends ${raft.describeEntry(index, entry)}`;
-      const { began, at, ref } = appending;
-      const { log, office, options } = leader;
-      const previous = raft.configurationOf(log);
-      const step = { node, began, at, ref, index, entry, configuration, previous, appends, log, office, options };
-      if (joint !== undefined && isJoint(step) !== joint) return false;
-      return checks.flatMap((check) => check(step) ?? [])[0] ?? reaches?.(step) ?? true;
-    },
-  });
-
 const goal = 'a leader appends a configuration';
 
-const notAsAsked = [
-  askedFor,
-  { saying: ['No request is open'], text: 'A request is closed once you answer it or stop leading.' },
+const causesOfWrongChange = [
+  causeOf(changesOtherwise, askedFor),
+  causeOf(changesUnasked, 'A request is closed once you answer it or stop leading.'),
 ];
 
-export const changeAsAsked = changeRule({
+export const changeAsAsked = nodeRule({
   id: 'change-as-asked',
   class: 'safety',
   isGuarantee: true,
   rule: 'A leader changes the voters only as an open, valid change asks.',
   source: 'thesis §4.1',
-  cause: notAsAsked,
+  cause: causesOfWrongChange,
   lecture: 'one-server-at-a-time',
   goal,
-  checks: [isAsAsked(sameVoters)],
-  joint: false,
+  perNode: leaders,
+  on: {
+    write: eachChange((change) => !isJoint(change) && (notAsAsked(change, sameVoters) ?? true)),
+  },
 });
 
-const changesVoters = ({ previous, configuration }: Step): boolean => !sameVoters(previous, configuration);
+const changesVoters = ({ previous, configuration }: Change): boolean => !sameVoters(previous, configuration);
 
-export const learnersAsAsked = changeRule({
+export const learnersAsAsked = nodeRule({
   id: 'learners-as-asked',
   class: 'liveness',
   rule: 'A leader adds and removes learners only as an open, valid change asks.',
   source: 'thesis §4.2.1',
-  cause: notAsAsked,
+  cause: causesOfWrongChange,
   lecture: 'learners',
   goal,
-  // Wrong voters violate another rule.
-  checks: [(step) => (isAsAsked(sameVoters)(step) ? undefined : isAsAsked(raft.sameConfiguration)(step))],
+  perNode: leaders,
+  on: {
+    // Wrong voters violate another rule.
+    write: eachChange(
+      (change) => notAsAsked(change, sameVoters) !== undefined || (notAsAsked(change, raft.sameConfiguration) ?? true),
+    ),
+  },
 });
 
-export const oneChangeAtATime = changeRule({
+export const oneChangeAtATime = nodeRule({
   id: 'one-change-at-a-time',
   class: 'safety',
   rule: 'A leader changes the voters only once their previous change is committed.',
   source: 'thesis §4.1',
-  cause: [appendedEarly],
+  cause: [causeOf(overlapsChange, appendedEarly)],
   lecture: 'one-server-at-a-time',
   goal: 'a leader changes the voters',
-  checks: [isOnlyChange(sameVoters)],
-  reaches: changesVoters,
-  joint: false,
+  perNode: leaders,
+  on: {
+    write: eachChange((change) => !isJoint(change) && (duringOtherChange(change, sameVoters) ?? changesVoters(change))),
+  },
 });
 
-export const ownTermFirst = changeRule({
+export const ownTermFirst = nodeRule({
   id: 'own-term-first',
   class: 'safety',
   rule: 'A leader starts to add or remove a single voter only once it has committed an entry from its own term.',
@@ -170,12 +237,13 @@ export const ownTermFirst = changeRule({
     'It is not enough to have appended your no-op, or to have committed it in an earlier term.',
   lecture: 'the-correction-of-2015',
   goal: 'a leader changes the voters',
-  checks: [hasOwnCommit(sameVoters)],
-  reaches: changesVoters,
-  joint: false,
+  perNode: leaders,
+  on: {
+    write: eachChange((change) => !isJoint(change) && (beforeOwnCommit(change, sameVoters) ?? changesVoters(change))),
+  },
 });
 
-export const everyChangeWaits = changeRule({
+export const everyChangeWaits = nodeRule({
   id: 'every-change-waits',
   class: 'convention',
   rule: 'Every change waits for the previous one and for an entry from the leader’s term, even if it need not.',
@@ -183,10 +251,16 @@ export const everyChangeWaits = changeRule({
   cause: 'Check whether you are busy in one place, before you look at the kind of change.',
   lecture: 'one-server-at-a-time',
   goal,
-  checks: [isOnlyChange(raft.sameConfiguration), hasOwnCommit(raft.sameConfiguration)],
+  perNode: leaders,
+  on: {
+    write: eachChange(
+      (change) =>
+        duringOtherChange(change, raft.sameConfiguration) ?? beforeOwnCommit(change, raft.sameConfiguration) ?? true,
+    ),
+  },
 });
 
-export const learnerCaughtUp = changeRule({
+export const learnerCaughtUp = nodeRule({
   id: 'learner-caught-up',
   class: 'liveness',
   rule:
@@ -196,27 +270,36 @@ export const learnerCaughtUp = changeRule({
   cause: [
     promotedOnRefusal,
     'Wait for a new success reply from every learner that becomes a voter. Only that shows that it is running now.',
-    { ...promotedLate, saying: ['not even acknowledged'] },
-    {
-      saying: ['not even acknowledged'],
-      text: 'Note your last index when the request arrives, and wait until the learner’s matchIndex has reached it.',
-    },
+    causeOf(promotesLagging, promotedLate),
+    causeOf(
+      promotesLagging,
+      'Note your last index when the request arrives, and wait until the learner’s matchIndex has reached it.',
+    ),
   ],
   lecture: 'learners',
   goal: 'a leader promotes a learner',
-  checks: [areCaughtUp],
-  reaches: ({ previous, configuration }) => configuration.voters.length > previous.voters.length,
+  perNode: leaders,
+  on: {
+    write: eachChange(
+      (change) => notCaughtUp(change) ?? change.configuration.voters.length > change.previous.voters.length,
+    ),
+  },
 });
 
-export const jointSteps = changeRule({
+export const jointSteps = nodeRule({
   id: 'joint-steps',
   class: 'safety',
   rule: 'A leader moves from the old voters to the joint configuration and, once that is committed, to the new voters.',
   source: 'Raft §6',
-  cause: [...notAsAsked, appendedEarly],
+  cause: [...causesOfWrongChange, causeOf(overlapsChange, appendedEarly)],
   lecture: 'joint-consensus',
   goal: 'a leader completes a joint configuration',
-  checks: [isAsAsked(sameVoters), isOnlyChange(sameVoters)],
-  reaches: ({ previous }) => previous.next !== null,
-  joint: true,
+  perNode: leaders,
+  on: {
+    write: eachChange(
+      (change) =>
+        isJoint(change) &&
+        (notAsAsked(change, sameVoters) ?? duringOtherChange(change, sameVoters) ?? change.previous.next !== null),
+    ),
+  },
 });

@@ -1,8 +1,12 @@
 /** Lab 06's `clients-answered` for clients that ask only once, while the configuration changes. */
-import { millisBetween, type NodeId, Overdue } from '#course';
+import { millisBetween, type NodeId, Overdue, optionsAt, typed, violationKind } from '#course';
 import * as raft from '#lab/06-raft-replication';
 import { stalled } from '../causes/progress.ts';
-import { type MembershipTypes, mayTransferFor, momentOf, statusIn } from './requests.ts';
+import type { MembershipTypes } from '../protocol.ts';
+import { momentOf } from './leaders.ts';
+import { mayTransferFor } from './requests.ts';
+
+const { nodeRule } = typed<MembershipTypes>();
 
 /** How long a leader may take to reply, in multiples of electionTimeoutMax. */
 export const REPLY_WITHIN = 30;
@@ -23,13 +27,20 @@ interface Cluster {
 
 const noDebts = (): Debts => ({ status: null, mayTransfer: false, owed: new Map() });
 
-/** For worlds without scripted servers, in which the network is healthy apart from a moment. */
-export const everyClientAnswered = raft.logRule<Debts, Cluster, MembershipTypes>({
+const leavesClientWaiting = violationKind(
+  (it: { node: NodeId; configuration: raft.Configuration; request: raft.ClientRequest; ms: number }) =>
+    `${it.node} is still the leader, and a quorum of ${raft.describeConfiguration(it.configuration)} is up. After ` +
+    `${it.ms} ms it has not replied to the ${it.request.type} from ${it.request.client}, who asked only once.`,
+);
+
+/** For worlds without played servers, in which the network is healthy apart from a moment. */
+export const everyClientAnswered = nodeRule({
   ...raft.ruleOf(raft.clientsAnswered),
   cause: [stalled],
   goal: 'a leader replies to a client',
+  perNode: raft.storedLog,
   memory: noDebts,
-  shared: (context) => ({ down: new Set(), timeoutOf: (node) => raft.optionsOf(context, node).electionTimeoutMax }),
+  shared: (context): Cluster => ({ down: new Set(), timeoutOf: (node) => optionsAt(context, node).electionTimeoutMax }),
   on: {
     crash: ({ node }, _, { down }) => void down.add(node),
     request(fact, { log, memory }) {
@@ -49,17 +60,17 @@ export const everyClientAnswered = raft.logRule<Debts, Cluster, MembershipTypes>
         return false;
       }
       const { memory } = server;
-      memory.status = statusIn(after);
+      memory.status = after;
       const limit = REPLY_WITHIN * timeoutOf(node);
       const late = [...memory.owed.values()].find((it) => millisBetween(it.at, at) > limit);
       if (late === undefined || memory.mayTransfer) return false;
       const { configuration } = memory.status;
       if (!raft.isQuorum(configuration, (id) => !down.has(id))) return false;
-      const { type, client } = late.request;
-      const because =
-        `${node} is still the leader, and a quorum of ${raft.describeConfiguration(configuration)} is up. ` +
-        `After ${limit} ms it has not replied to the ${type} from ${client}, who asked only once.`;
-      return new Overdue({ nodes: [node], must: `reply to ${client}`, since: late.ref }, because);
+      const { request, ref } = late;
+      return new Overdue(
+        { nodes: [node], must: `reply to ${request.client}`, absent: raft.replyTo(request), since: ref },
+        leavesClientWaiting({ node, configuration, request, ms: limit }),
+      );
     },
   },
 });

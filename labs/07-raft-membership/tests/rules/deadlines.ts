@@ -4,67 +4,81 @@
  */
 import { type Micros, millisBetween, type NodeId, Overdue, optionsAt, type Ref, type Rule, typed } from '#course';
 import * as raft from '#lab/06-raft-replication';
-import { describeRequest, isLeaving, leaderRule, type MembershipTypes, statusIn } from './requests.ts';
+import type { MembershipTypes } from '../protocol.ts';
+import { leaders } from './leaders.ts';
+import { describeRequest, isLeaving, statusIn } from './requests.ts';
+import { answersNoRequest, answerTo, doesNotCarryOut, starvesClients, starvesOperator, successOf } from './waits.ts';
 
-const { property } = typed<MembershipTypes>();
+const { nodeRule, property } = typed<MembershipTypes>();
 
 export const outsiderStandsInTime = (rule: Rule) =>
-  raft.handlerRule({
+  nodeRule({
     ...rule,
     goal: 'an outsider starts an election',
-    readsLog: true,
+    perNode: raft.serverWithLog,
     /** The last handler that gave it a reason to wait. */
-    memory: (boot): raft.Moment => boot,
-    judge(handler, server) {
-      const { node, before, after } = handler;
-      const { configuration, commitIndex } = statusIn(before);
-      const since = server.memory;
-      const isOwed =
-        before.role !== 'leader' && !raft.isVoter(configuration, node) && isLeaving(node, server.log, commitIndex);
-      if (!isOwed || before.term !== after.term || raft.hearsLeader(handler) || raft.grantsVote(handler)) {
-        server.memory = handler;
-        return isOwed && raft.beginsTerm(handler);
-      }
-      if (!raft.isOverdue(2 * server.options.electionTimeoutMax, since, handler, server)) return false;
-      const because =
-        `${node} does not know whether its removal is committed, and has heard from no leader for ` +
-        `${raft.elapsed(since, handler)}. It does not stand for election.`;
-      return new Overdue({ nodes: [node], must: 'start an election', since: since.ref }, because);
+    memory: (): raft.Moment | null => null,
+    on: {
+      handled: raft.eachHandler((handler, server) => {
+        const { node, before, after } = handler;
+        const { configuration, commitIndex } = statusIn(before);
+        const since = server.memory ?? handler;
+        server.memory = since;
+        const isOwed =
+          before.role !== 'leader' && !raft.isVoter(configuration, node) && isLeaving(node, server.log, commitIndex);
+        if (!isOwed || before.term !== after.term || raft.hearsLeader(handler) || raft.grantsVote(handler)) {
+          server.memory = handler;
+          return isOwed && raft.beginsTerm(handler);
+        }
+        if (!raft.isOverdue(2 * server.options.electionTimeoutMax, since, handler, server)) return false;
+        const because =
+          `${node} does not know whether its removal is committed, and has heard from no leader for ` +
+          `${raft.elapsed(since, handler)}. It does not stand for election.`;
+        const absent = { kind: 'status', pattern: { role: 'candidate' } } as const;
+        return new Overdue({ nodes: [node], must: 'start an election', absent, since: since.ref }, because);
+      }),
     },
   });
 
 /** A leader may choose the order of its open requests, so any answer counts. */
 export const openRequestsAnswered = (rule: Rule) =>
-  leaderRule({
+  nodeRule({
     ...rule,
     goal: 'a leader answers the operator',
+    perNode: leaders,
     /** Since when it could have worked on an open request. */
     memory: (): { since: raft.Moment | null } => ({ since: null }),
-    output({ value }, { memory }) {
-      if ('id' in value) memory.since = null;
-      return value.type === 'changed';
-    },
-    append({ configuration }, { memory }) {
-      if (configuration !== undefined) memory.since = null;
-    },
-    handled(handler, { log, office, options, memory }) {
-      const { node, after } = handler;
-      const { configuration, commitIndex } = statusIn(after);
-      const isFree =
-        after.role === 'leader' &&
-        office.open.size > 0 &&
-        configuration.next === null &&
-        configuration.voters.includes(node) &&
-        raft.termAt(log, commitIndex) === after.term &&
-        raft.configurationIndexOf(log) <= commitIndex;
-      const since = isFree ? (memory.since ?? handler) : null;
-      memory.since = since;
-      const limit = Math.max(3 * options.electionTimeoutMax, 12 * options.heartbeatInterval);
-      if (since === null || !raft.isOverdue(limit, since, handler, { options, resumed: office.resumed })) return false;
-      const because =
-        `${node} has committed its configuration and an entry from its term, but has answered no open request for ` +
-        `${raft.elapsed(since, handler)}: ${[...office.open.values()].slice(0, 3).map(describeRequest).join(', ')}.`;
-      return new Overdue({ nodes: [node], must: 'answer the operator', since: since.ref }, because);
+    on: {
+      output({ value }, { memory }) {
+        if ('id' in value) memory.since = null;
+        return value.type === 'changed';
+      },
+      write(_, { appending, memory }) {
+        if (appending?.configuration !== undefined) memory.since = null;
+      },
+      handled(handler, { log, leadership, options, memory }) {
+        const { node, after } = handler;
+        const { configuration, commitIndex } = after;
+        const isFree =
+          after.role === 'leader' &&
+          leadership.open.size > 0 &&
+          configuration.next === null &&
+          configuration.voters.includes(node) &&
+          raft.termAt(log, commitIndex) === after.term &&
+          raft.configurationIndexOf(log) <= commitIndex;
+        const since = isFree ? (memory.since ?? handler) : null;
+        memory.since = since;
+        const limit = Math.max(3 * options.electionTimeoutMax, 12 * options.heartbeatInterval);
+        if (since === null || !raft.isOverdue(limit, since, handler, { options, resumed: leadership.resumed }))
+          return false;
+        const requests = [...leadership.open.values()].slice(0, 3);
+        const [only, other] = requests;
+        const absent = only && !other ? answerTo(only) : ({ kind: 'output' } as const);
+        return new Overdue(
+          { nodes: [node], must: 'answer the operator', absent, since: since.ref },
+          answersNoRequest({ node, requests, ms: millisBetween(since.at, handler.at) }),
+        );
+      },
     },
   });
 
@@ -98,14 +112,12 @@ export const carriedOutWithin = (ms: number, rule: Rule) =>
       deliver(state, { at }) {
         const { asked, isDone } = state;
         if (asked === null || isDone || millisBetween(asked.at, at) <= ms) return state;
-        const duty = `carry out ${describeRequest(asked.request)}`;
+        const { node, request, ref } = asked;
+        // In a transfer, it may have sent timeoutNow in vain.
+        const absent = request.type === 'transfer' ? raft.stepDown : successOf(request);
         return new Overdue(
-          {
-            nodes: [asked.node],
-            must: duty,
-            since: asked.ref,
-          },
-          `${asked.node} does not ${duty} within ${ms} ms, including the tolerance.`,
+          { nodes: [node], must: `carry out ${describeRequest(request)}`, absent, since: ref },
+          doesNotCarryOut({ node, request, ms }),
         );
       },
     },
@@ -160,14 +172,19 @@ export const leaderServes = (rule: Rule) =>
         const first = state.waiting.get(sender) ?? { at, ref };
         state.waiting.set(sender, first);
         if (at - first.at <= state.patience) return state;
-        const fails =
-          'id' in request
-            ? `has not carried out ${describeRequest(request)}, which the operator keeps requesting`
-            : `has not served a single ${sender}`;
         const ms = Math.round(millisBetween(first.at, at));
-        const because = `${node} has led a healthy cluster for ${ms} ms, but ${fails}.`;
-        const duty = 'id' in request ? `carry out ${describeRequest(request)}` : `serve a ${sender}`;
-        return new Overdue({ nodes: [node], must: duty, since: first.ref }, because);
+        const since = first.ref;
+        if ('id' in request)
+          return new Overdue(
+            { nodes: [node], must: `carry out ${describeRequest(request)}`, absent: successOf(request), since },
+            starvesOperator({ node, request, ms }),
+          );
+        const { type } = request;
+        const pattern = type === 'read' ? { type: 'reply' } : { type: 'applied', command: { type: 'client' } };
+        return new Overdue(
+          { nodes: [node], must: `serve a ${type}`, absent: { kind: 'output', pattern }, since },
+          starvesClients({ node, type, ms }),
+        );
       },
       send: (state, { message }) => (message.type === 'timeoutNow' ? served(state, 'operator') : state),
       output(state, { value }) {

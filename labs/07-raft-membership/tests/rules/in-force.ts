@@ -2,16 +2,42 @@
  * A server's configuration is the latest one in its log (thesis §4.1). Three rules cover the three ways in which it can
  * change.
  */
-import type { Rule } from '#course';
+import { causeOf, type NodeId, type Rule, typed, Violation, violationKind } from '#course';
 import * as raft from '#lab/06-raft-replication';
-import { configurationTaken, snapshotTaken } from '../causes/safety.ts';
-import { statusIn } from './requests.ts';
+import { configurationTaken, holdsEveryServer, holdsLatest } from '../causes/in-force.ts';
+import type { MembershipTypes } from '../protocol.ts';
+import { differingList, type MembershipFacts } from './requests.ts';
 
-type Cause = 'append' | 'truncation' | 'snapshot';
+const { nodeRule } = typed<MembershipTypes>();
 
-const inForce = (judged: Cause, rule: Rule & { readonly goal: string }) =>
-  raft.logRule({
+/** How a server's configuration has come about. */
+type Origin = 'append' | 'truncation' | 'snapshot';
+
+interface Showing {
+  readonly node: NodeId;
+  readonly isBoot: boolean;
+  readonly shown: raft.Configuration;
+  readonly expected: raft.Configuration;
+}
+
+const shows = ({ node, isBoot, shown }: Showing) =>
+  `${node} ${isBoot ? 'boots with' : 'has'} the configuration ${raft.describeConfiguration(shown)}.`;
+
+const ignoresLog = violationKind(
+  (it: Showing & raft.AtIndex) =>
+    `${shows(it)} The latest in its log, at index ${it.index}, is ${raft.describeConfiguration(it.expected)}.`,
+);
+
+const ignoresBase = violationKind(
+  (it: Showing & { isInSnapshot: boolean }) =>
+    `${shows(it)} Its log has none, and its ${it.isInSnapshot ? 'snapshot has' : 'options have'} ` +
+    `${raft.describeConfiguration(it.expected)}.`,
+);
+
+const inForce = (judged: Origin, rule: Rule & { readonly goal: string }) =>
+  nodeRule({
     ...rule,
+    perNode: raft.storedLog,
     /** `expected` and its `index` are as of the end of the last handler. */
     memory: (): { expected: raft.Configuration | null; index: number; hasWritten: boolean; isCut: boolean } => ({
       expected: null,
@@ -24,25 +50,22 @@ const inForce = (judged: Cause, rule: Rule & { readonly goal: string }) =>
         memory.hasWritten = true;
         memory.isCut ||= (raft.truncated(fact, log) ?? Infinity) <= memory.index;
       },
-      handled({ node, before, after }, { log, memory }) {
-        const shown = statusIn(after).configuration;
-        const isAsBefore = before !== null && raft.sameConfiguration(statusIn(before).configuration, shown);
+      handled({ node, ref, before, after }, { log, memory }) {
+        const shown = after.configuration;
+        const isAsBefore = before !== null && raft.sameConfiguration(before.configuration, shown);
         if (isAsBefore && !memory.hasWritten) return false;
         const expected = raft.configurationOf(log);
         const index = raft.configurationIndexOf(log);
         const hasChanged = !raft.sameConfiguration(memory.expected ?? expected, expected);
         const isInSnapshot = index > 0 && index === log.snapshotIndex;
-        const cause: Cause = isInSnapshot ? 'snapshot' : memory.isCut ? 'truncation' : 'append';
+        const origin: Origin = isInSnapshot ? 'snapshot' : memory.isCut ? 'truncation' : 'append';
         Object.assign(memory, { expected, index, hasWritten: false, isCut: false });
-        if (cause !== judged || (isAsBefore && !hasChanged)) return false;
+        if (origin !== judged || (isAsBefore && !hasChanged)) return false;
         if (raft.sameConfiguration(shown, expected)) return hasChanged || (before === null && isInSnapshot);
-        const where =
-          index > log.snapshotIndex
-            ? `The latest in its log, at index ${index}, is`
-            : `Its log has none, and its ${isInSnapshot ? 'snapshot has' : 'options have'}`;
-        return (
-          `${node} ${before === null ? 'boots with' : 'has'} the configuration ` +
-          `${raft.describeConfiguration(shown)}. ${where} ${raft.describeConfiguration(expected)}.`
+        const showing = { node, isBoot: before === null, shown, expected };
+        return new Violation(
+          { facts: [ref], subject: { kind: 'status', ...differingList(shown, expected, 'configuration') } },
+          index > log.snapshotIndex ? ignoresLog({ ...showing, index }) : ignoresBase({ ...showing, isInSnapshot }),
         );
       },
     },
@@ -68,12 +91,35 @@ export const rolledBack = inForce('truncation', {
   goal: 'a server deletes its configuration entry',
 });
 
+const snapshotsOtherConfiguration = violationKind(
+  (it: raft.AtIndex & { isSent: boolean; held: raft.Configuration; expected: raft.Configuration }) =>
+    `${it.node} ${it.isSent ? 'sends' : 'stores'} a snapshot up to index ${it.index} with ` +
+    `${raft.describeConfiguration(it.held)}. The configuration at that index is ` +
+    `${raft.describeConfiguration(it.expected)}.`,
+);
+
 const ofSnapshots: Rule = {
   id: 'snapshot-configuration',
   class: 'safety',
   rule: 'A snapshot contains the configuration at its last entry, which is in force unless the log has a later one.',
   source: 'thesis §5.1',
-  cause: [...snapshotTaken.map((it) => ({ ...it, saying: ['The configuration at that index'] })), configurationTaken],
+  cause: [
+    causeOf(
+      snapshotsOtherConfiguration,
+      'The snapshot has your latest configuration, but that comes from an entry that the snapshot does not cover.',
+      { if: holdsLatest },
+    ),
+    causeOf(
+      snapshotsOtherConfiguration,
+      'The snapshot has every server as a voter. If you take them from this.nodes as in lab 06, use the log instead.',
+      { if: holdsEveryServer },
+    ),
+    causeOf(snapshotsOtherConfiguration, 'The snapshot leaves out `next`, the new voters of a joint configuration.', {
+      if: (_, { held, expected }) =>
+        held.next === null && expected.next !== null && raft.sameServers(held.voters, expected.voters),
+    }),
+    configurationTaken,
+  ],
   lecture: 'in-force-when-appended',
 };
 
@@ -82,20 +128,26 @@ export const snapshotInForce = inForce('snapshot', {
   goal: 'a server takes its configuration from a snapshot',
 });
 
-function flawOf(snapshot: raft.Snapshot | null, applied: ReadonlyMap<number, raft.Configuration>) {
+function flawOf(
+  fact: MembershipFacts['send' | 'write'],
+  snapshot: raft.Snapshot | null,
+  applied: ReadonlyMap<number, raft.Configuration>,
+) {
   const last = snapshot?.lastIncludedIndex ?? 0;
   const expected = applied.get(Math.max(0, ...[...applied.keys()].filter((index) => index <= last)));
   const held = raft.configurationFrom(snapshot?.configuration);
   if (expected === undefined || raft.sameConfiguration(held, expected)) return undefined;
-  return (
-    `a snapshot up to index ${last} with ${raft.describeConfiguration(held)}. ` +
-    `The configuration at that index is ${raft.describeConfiguration(expected)}.`
+  const { path, expected: list } = differingList(held, expected, 'configuration');
+  return new Violation(
+    raft.inSnapshot(fact, path, list),
+    snapshotsOtherConfiguration({ node: fact.node, index: last, isSent: 'message' in fact, held, expected }),
   );
 }
 
-export const snapshotConfiguration = raft.logRule({
+export const snapshotConfiguration = nodeRule({
   ...ofSnapshots,
   goal: 'a server stores a snapshot',
+  watches: raft.isJudged,
   /** By index. A snapshot covers only what some server has applied. */
   shared: (context) => new Map(context.nodes.slice(0, 1).map((node) => [0, raft.firstConfiguration(context, node)])),
   on: {
@@ -107,14 +159,11 @@ export const snapshotConfiguration = raft.logRule({
       if (message.type === 'installSnapshot' && !raft.isJudged(from))
         applied.set(message.lastIncludedIndex, message.configuration);
     },
-    send({ node, message }, _, applied) {
-      const flaw = message.type === 'installSnapshot' && flawOf(message, applied);
-      return flaw && `${node} sends ${flaw}`;
-    },
-    write({ node, op }, _, applied) {
+    send: (fact, _, applied) => fact.message.type === 'installSnapshot' && flawOf(fact, fact.message, applied),
+    write(fact, _, applied) {
+      const { op } = fact;
       if (op.kind !== 'set' || op.key !== 'snapshot') return false;
-      const flaw = flawOf(op.value as raft.Snapshot | null, applied); // snapshot-complete judges its layout
-      return flaw === undefined || `${node} stores ${flaw}`;
+      return flawOf(fact, op.value as raft.Snapshot | null, applied) ?? true; // snapshot-complete judges its layout
     },
   },
 });

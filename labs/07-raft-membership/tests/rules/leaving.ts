@@ -1,16 +1,26 @@
 /** Rules for a leader that is being removed, and for servers that have been removed (thesis §4.2.2, §4.2.3). */
-import { type AnyProperty, Overdue, type Rule, Violation } from '#course';
+import { type AnyProperty, Overdue, type Rule, typed, Violation, violationKind } from '#course';
 import * as raft from '#lab/06-raft-replication';
+import { forgotLeader, quorumNotChecked } from '../causes/leaving.ts';
 import { stalled } from '../causes/progress.ts';
-import { cause, forgotLeader, guess, quorumNotChecked } from '../causes/safety.ts';
-import { changeIndexOf, isLeaving, leaderRule, statusIn } from './requests.ts';
+import { guessIf } from '../causes/run.ts';
+import type { MembershipTypes } from '../protocol.ts';
+import { leaders } from './leaders.ts';
+import { changeIndexOf, isLeaving, statusIn } from './requests.ts';
+
+const { nodeRule } = typed<MembershipTypes>();
 
 const isOutsider = ({ node, after }: raft.Handler): boolean => !raft.isVoter(statusIn(after).configuration, node);
 
 const isCommitted = ({ after }: raft.Handler, { log }: raft.Server): boolean =>
   raft.configurationIndexOf(log) <= statusIn(after).commitIndex;
 
-export const leadsUntilCommitted = raft.handlerRule({
+const stepsDownEarly = violationKind(
+  ({ node, index, commitIndex }: raft.AtIndex & { commitIndex: number }) =>
+    `${node} steps down with commitIndex ${commitIndex}. The entry that removes it is at index ${index}.`,
+);
+
+export const leadsUntilCommitted = nodeRule({
   id: 'leads-until-committed',
   class: 'liveness',
   rule:
@@ -18,33 +28,34 @@ export const leadsUntilCommitted = raft.handlerRule({
     'or it sees a newer term.',
   source: 'thesis §4.2.2',
   cause: [
-    guess(
+    guessIf(
       ({ timer }) => timer === undefined,
       'Step down when commitIndex reaches the entry that removes you: not when you append it, and not at an ' +
         'earlier commit.',
     ),
-    guess(
+    guessIf(
       ({ timer }) => timer !== undefined,
       'It steps down when a timer fires, although a quorum of its new configuration has just replied.',
     ),
   ],
   lecture: 'a-leader-that-is-removed',
   goal: 'an outsider leads',
-  readsLog: true,
+  perNode: raft.serverWithLog,
   memory: raft.leaderContacts,
-  judge(handler, server) {
-    const { node, after } = handler;
-    const stepsDown = raft.staysLeader(handler, server) instanceof Violation;
-    if (!isOutsider(handler) || !isLeaving(node, server.log, statusIn(after).commitIndex)) return false;
-    if (!stepsDown) return after.role === 'leader';
-    return (
-      `${node} steps down with commitIndex ${statusIn(after).commitIndex}. ` +
-      `The entry that removes it is at index ${changeIndexOf(server.log, statusIn(after).commitIndex)}.`
-    );
+  on: {
+    handled: raft.eachHandler((handler, server) => {
+      const { node, after } = handler;
+      const stepsDown = raft.staysLeader(handler, server) instanceof Violation;
+      const { commitIndex } = statusIn(after);
+      if (!isOutsider(handler) || !isLeaving(node, server.log, commitIndex)) return false;
+      if (!stepsDown) return after.role === 'leader';
+      const index = changeIndexOf(server.log, commitIndex);
+      return raft.wrongStatus(handler, 'role', { is: 'leader' }, stepsDownEarly({ node, index, commitIndex }));
+    }),
   },
 });
 
-export const removedLeaderLeaves = raft.handlerRule({
+export const removedLeaderLeaves = nodeRule({
   id: 'removed-leader-leaves',
   class: 'liveness',
   rule: 'A leader whose removal is committed becomes a follower within electionTimeoutMax.',
@@ -54,19 +65,22 @@ export const removedLeaderLeaves = raft.handlerRule({
     'request is open.',
   lecture: 'a-leader-that-is-removed',
   goal: 'a leader commits its own removal',
-  readsLog: true,
+  perNode: raft.serverWithLog,
   memory: (): raft.Moment | null => null,
-  judge(handler, server) {
-    const { node, before } = handler;
-    const isRemoved =
-      before.role === 'leader' && isOutsider(handler) && (server.memory !== null || isCommitted(handler, server));
-    const since = isRemoved ? (server.memory ?? handler) : null;
-    server.memory = since;
-    if (since === null || !raft.isOverdue(server.options.electionTimeoutMax, since, handler, server)) return isRemoved;
-    return new Overdue(
-      { nodes: [node], must: 'step down', since: since.ref },
-      `${node} committed its own removal ${raft.elapsed(since, handler)} ago, and has remained leader until now.`,
-    );
+  on: {
+    handled: raft.eachHandler((handler, server) => {
+      const { node, before } = handler;
+      const isRemoved =
+        before.role === 'leader' && isOutsider(handler) && (server.memory !== null || isCommitted(handler, server));
+      const since = isRemoved ? (server.memory ?? handler) : null;
+      server.memory = since;
+      if (since === null || !raft.isOverdue(server.options.electionTimeoutMax, since, handler, server))
+        return isRemoved;
+      return new Overdue(
+        { nodes: [node], must: 'step down', absent: raft.stepDown, since: since.ref },
+        `${node} committed its own removal ${raft.elapsed(since, handler)} ago, and has remained leader until now.`,
+      );
+    }),
   },
 });
 
@@ -79,7 +93,7 @@ export const outsiderStands: Rule = {
   lecture: 'a-leader-that-is-removed',
 };
 
-export const othersLeftAlone = leaderRule({
+export const othersLeftAlone = nodeRule({
   id: 'others-left-alone',
   class: 'convention',
   rule: 'A leader whose configuration has been committed for 2 × electionTimeoutMax sends requests only to members.',
@@ -87,32 +101,36 @@ export const othersLeftAlone = leaderRule({
   cause: 'Take the recipients from your latest configuration, not from this.peers or from a list that only grows.',
   lecture: 'removed-servers-that-disrupt',
   goal: 'a leader’s configuration has been committed for that long after a removal',
+  perNode: leaders,
   /** When it started leading with this configuration committed. */
   memory: (): { since: raft.Moment | null; hasRemoved: boolean } => ({ since: null, hasRemoved: false }),
-  append({ configuration }, { log, memory }) {
-    if (configuration === undefined) return;
-    const { voters, learners } = raft.configurationOf(log);
-    memory.since = null;
-    memory.hasRemoved ||= [...voters, ...learners].some((id) => !raft.isMember(configuration, id));
-  },
-  handled(handler, { log, office, options, memory }) {
-    const { node, after, sends, ref } = handler;
-    const isSettled =
-      after.role === 'leader' && (memory.since !== null || raft.configurationIndexOf(log) <= after.commitIndex);
-    const since = isSettled ? (memory.since ?? handler) : null;
-    memory.since = since;
-    if (
-      since === null ||
-      !raft.isOverdue(2 * options.electionTimeoutMax, since, handler, { options, resumed: office.resumed })
-    )
-      return false;
-    const { configuration } = statusIn(after);
-    const sent = sends.find(({ to, message }) => raft.isFromLeader(message) && !raft.isMember(configuration, to));
-    if (sent === undefined) return memory.hasRemoved;
-    const because =
-      `${node} has led ${raft.describeConfiguration(configuration)} for ${raft.elapsed(since, handler)}, but still ` +
-      `sends ${sent.message.type} to ${sent.to}.`;
-    return new Violation({ facts: [since.ref, ref] }, because);
+  on: {
+    write(_, { appending, log, memory }) {
+      const configuration = appending?.configuration;
+      if (configuration === undefined) return;
+      const { voters, learners } = raft.configurationOf(log);
+      memory.since = null;
+      memory.hasRemoved ||= [...voters, ...learners].some((id) => !raft.isMember(configuration, id));
+    },
+    handled(handler, { log, leadership, options, memory }) {
+      const { node, after, sends, ref } = handler;
+      const isSettled =
+        after.role === 'leader' && (memory.since !== null || raft.configurationIndexOf(log) <= after.commitIndex);
+      const since = isSettled ? (memory.since ?? handler) : null;
+      memory.since = since;
+      if (
+        since === null ||
+        !raft.isOverdue(2 * options.electionTimeoutMax, since, handler, { options, resumed: leadership.resumed })
+      )
+        return false;
+      const { configuration } = after;
+      const sent = sends.find(({ to, message }) => raft.isFromLeader(message) && !raft.isMember(configuration, to));
+      if (sent === undefined) return memory.hasRemoved;
+      const because =
+        `${node} has led ${raft.describeConfiguration(configuration)} for ${raft.elapsed(since, handler)}, but still ` +
+        `sends ${sent.message.type} to ${sent.to}.`;
+      return new Violation({ facts: [since.ref, ref], subject: { kind: 'send', matching: sent.message } }, because);
+    },
   },
 });
 
@@ -123,19 +141,19 @@ export const removedServersIgnored: AnyProperty = {
     'term nor adopts that term, unless it has transfer: true.',
   cause: [
     forgotLeader,
-    guess(
+    guessIf(
       ({ before }) => before?.role === 'leader',
       'A leader must ignore candidates too, and before it compares terms.',
     ),
-    guess(
+    guessIf(
       ({ node, before }) => before?.role === 'follower' && !raft.isVoter(before.configuration, node),
       'The check leaves out servers that are not voters.',
     ),
-    guess(
+    guessIf(
       (_, { first }) => first?.sends.some(({ message }) => message.type === 'appendReply' && !message.success) ?? false,
       'A heartbeat that is refused does not renew the period, although it must.',
     ),
-    guess(
+    guessIf(
       ({ before, after }) => before?.role === 'follower' && after.votedFor === null,
       'The check for a live leader is missing, or comes after the terms are compared.',
     ),
@@ -146,6 +164,6 @@ export const removedServersIgnored: AnyProperty = {
 export const quorumChecked: AnyProperty = {
   ...raft.checkQuorum,
   rule: 'A leader steps down if no quorum has answered it for 2 × electionTimeoutMax.',
-  cause: [cause({ text: quorumNotChecked })],
+  cause: [quorumNotChecked],
   lecture: 'learners',
 };

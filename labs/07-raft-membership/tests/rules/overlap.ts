@@ -2,10 +2,12 @@
  * The invariant behind all the other rules. It is violated when disjoint sets of servers make contradictory decisions.
  * Model checks use it too.
  */
-import { type NodeId, type Ref, Violation } from '#course';
+import { causeOf, type NodeId, type Ref, typed, Violation, violationKind } from '#course';
 import * as raft from '#lab/06-raft-replication';
-import { cause, disjointQuorums } from '../causes/safety.ts';
-import { statusIn } from './requests.ts';
+import { disjointQuorums } from '../causes/overlap.ts';
+import type { MembershipTypes } from '../protocol.ts';
+
+const { nodeRule } = typed<MembershipTypes>();
 
 interface Decision {
   readonly node: NodeId;
@@ -36,22 +38,43 @@ const contradict = (win: Win, other: Win | Commit): boolean =>
     ? other.term === win.term && other.node !== win.node
     : other.term < win.term && !raft.holds(win.log, other.index, other.entryTerm);
 
+const carried = (it: Win | Commit) => `${textOf(it)} with ${raft.describeVotes(it.carriers, it.configuration)}`;
+
+/** `index` and `term`: those of the entry that is committed, unless both decisions are wins. */
+const decidesApart = violationKind(
+  ({
+    first,
+    second,
+    winner,
+    index,
+  }: {
+    first: Win | Commit;
+    second: Win | Commit;
+    winner: NodeId;
+    index?: number;
+    term?: number;
+  }) =>
+    `${carried(first)}, and ${carried(second)}: no server is in both.` +
+    (index === undefined ? '' : ` The log of ${winner} lacks that entry.`),
+);
+
 function apart(first: Win | Commit, second: Win | Commit, servers: readonly NodeId[]): Violation | undefined {
   const [win, other] = 'log' in first ? [first, second] : [second, first];
   if (!('log' in win) || !contradict(win, other) || first.carriers.some((id) => second.carriers.includes(id)))
     return undefined;
-  const carried = (it: Win | Commit) =>
-    `${textOf(it)} with ${raft.describeVotes(new Set(it.carriers), it.configuration)}`;
-  const lacks = 'log' in other ? '' : ` The log of ${win.node} lacks that entry.`;
   const decisions = [first, second].map((it) => {
     const { voters, next } = it.configuration;
     return { text: textOf(it), carriers: it.carriers, voters: next === null ? [voters] : [voters, next] };
   });
-  const because = `${carried(first)}, and ${carried(second)}: no server is in both.${lacks}`;
-  return new Violation({ facts: [first.ref, second.ref], drawing: { servers, decisions } }, because);
+  const subject = { kind: 'status', path: ['log' in second ? 'role' : 'commitIndex'] } as const;
+  const entry = 'index' in other && { index: other.index, term: other.entryTerm };
+  return new Violation(
+    { facts: [first.ref, second.ref], subject, nodes: [first.node, second.node], drawing: { servers, decisions } },
+    decidesApart({ first, second, winner: win.node, ...entry }),
+  );
 }
 
-export const quorumsOverlap = raft.logRule({
+export const quorumsOverlap = nodeRule({
   id: 'quorums-overlap',
   class: 'safety',
   isGuarantee: true,
@@ -59,9 +82,10 @@ export const quorumsOverlap = raft.logRule({
     'The quorum that elects a leader overlaps that of any other leader in its term, and that of any earlier commit ' +
     'that the leader lacks.',
   source: 'thesis §4.1',
-  cause: [cause({ text: disjointQuorums })],
+  cause: [causeOf(decidesApart, disjointQuorums)],
   lecture: 'why-it-is-safe',
   goal: 'two terms have a leader',
+  perNode: raft.storedLog,
   /** The votes and acknowledgements that it has received in `term`. */
   memory: (): { term: number; votes: { [from: NodeId]: true }; matches: { [from: NodeId]: number } } => ({
     term: 0,
@@ -81,16 +105,16 @@ export const quorumsOverlap = raft.logRule({
       const { term, commitIndex: index } = after;
       if (term !== memory.term) Object.assign(memory, { term, votes: {}, matches: {} });
       if (!raft.hasLed(fact)) return false;
-      const { configuration } = statusIn(before ?? after);
+      const { configuration } = before ?? after;
       const made: (Win | Commit)[] = [];
       const carriers = (has: (id: NodeId) => boolean) => servers.filter((id) => id === node || has(id));
       if (before?.role !== 'leader') {
-        const copy = { ...log, entries: log.entries.slice() };
+        const copy = raft.copyOf(log);
         made.push({ node, term, ref, configuration, carriers: carriers((id) => id in memory.votes), log: copy });
       }
       const entryTerm = index > (before?.commitIndex ?? 0) ? raft.termAt(log, index) : undefined;
       if (entryTerm !== undefined) {
-        const counted = raft.configurationIndexOf(log) <= index ? statusIn(after).configuration : configuration;
+        const counted = raft.configurationIndexOf(log) <= index ? after.configuration : configuration;
         const having = carriers((id) => (memory.matches[id] ?? 0) >= index);
         made.push({ node, term, ref, configuration: counted, carriers: having, index, entryTerm });
       }

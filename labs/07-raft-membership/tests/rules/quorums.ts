@@ -1,16 +1,29 @@
 /**
  * Who counts, who stands for election and who is answered, now that not every server is a voter (thesis §4.1, §4.2).
  */
-import { type AnyProperty, type Facts, type Rule, typed, Violation } from '#course';
+import {
+  type AnyProperty,
+  causeOf,
+  type Facts,
+  type NodeId,
+  type Rule,
+  sentIn,
+  typed,
+  Violation,
+  violationKind,
+} from '#course';
 import * as raft from '#lab/06-raft-replication';
 import { stalled } from '../causes/progress.ts';
-import { cause, heartbeatMissing, miscounted, needsTooMany, stoodAsOutsider } from '../causes/safety.ts';
-import { isLeaving, type MembershipTypes, statusIn } from './requests.ts';
+import { heartbeatMissing, miscounted, needsTooMany, stoodAsOutsider } from '../causes/quorums.ts';
+import type { Run } from '../causes/run.ts';
+import type { MembershipTypes } from '../protocol.ts';
+import { isLeaving, type MembershipFacts, statusIn } from './requests.ts';
+import { doesNotLead } from './waits.ts';
 
-const { property } = typed<MembershipTypes>();
+const { nodeRule, property } = typed<MembershipTypes>();
 
-/** Restricts a `handlerRule` or `logRule` to judging only some handlers. It still tracks all of them. */
-export function onlyIn(applies: (handler: raft.RaftFacts['handled']) => boolean, rule: AnyProperty): AnyProperty {
+/** Restricts a `nodeRule` to judging only some handlers. It still tracks all of them. */
+export function onlyIn(applies: (handler: MembershipFacts['handled']) => boolean, rule: AnyProperty): AnyProperty {
   function handled(state: { exercised: boolean }, fact: Facts<MembershipTypes>['handled']) {
     const { exercised } = state;
     const found = rule.on.handled?.(state, fact);
@@ -24,29 +37,34 @@ export function onlyIn(applies: (handler: raft.RaftFacts['handled']) => boolean,
 
 type Case = 'voter' | 'outsider' | 'joint';
 
-function caseOf({ node, before, after }: raft.RaftFacts['handled']): Case {
-  const both = [before ?? after, after].map((status) => statusIn(status).configuration);
+function caseOf({ node, before, after }: MembershipFacts['handled']): Case {
+  const both = [before ?? after, after].map((status) => status.configuration);
   if (both.some(({ next }) => next !== null)) return 'joint';
   return both.every(({ voters }) => voters.includes(node)) ? 'voter' : 'outsider';
 }
 
 /** `elected-by-majority` forbids this too, and it has nothing to do with counting. */
-export const sendsAsFollower = (handler: raft.RaftFacts['handled']): boolean =>
+export const sendsAsFollower = (handler: MembershipFacts['handled']): boolean =>
   handler.before?.role !== 'leader' &&
   handler.after.role !== 'leader' &&
-  raft.sentIn(handler, 'appendEntries') !== undefined;
+  sentIn(handler, 'appendEntries') !== undefined;
 
 const counted = (where: Case, rule: AnyProperty, as: Rule & { readonly goal: string }): AnyProperty => ({
   ...onlyIn((handler) => caseOf(handler) === where && !sendsAsFollower(handler), rule),
   ...as,
 });
 
+const miscount = causeOf<raft.Counted, Run>(
+  [raft.winsWithoutQuorum, raft.commitsWithTooFew, raft.readsWithTooFew],
+  miscounted,
+);
+
 export const electedByQuorum = counted('voter', raft.electedByMajority, {
   id: 'elected-by-quorum',
   class: 'safety',
   rule: 'A candidate wins only when a quorum of its configuration has voted for it.',
   source: 'thesis §4.1',
-  cause: [miscounted],
+  cause: [miscount],
   lecture: 'the-model',
   goal: 'a candidate wins',
 });
@@ -69,7 +87,7 @@ export const commitByQuorum = counted('voter', raft.commitByMajority, {
     'A leader commits an index only when a quorum of its configuration has acknowledged it. While its own change is ' +
     'uncommitted, a quorum of the previous one will do too.',
   source: 'thesis §4.1',
-  cause: [miscounted],
+  cause: [miscount],
   lecture: 'in-force-when-appended',
   goal: 'a leader commits an entry',
 });
@@ -81,7 +99,7 @@ const ofOutsiders: Rule = {
     'A server counts itself towards a commit or an election only if it is a voter in the configuration whose quorum ' +
     'it uses.',
   source: 'thesis §4.2.2',
-  cause: [miscounted],
+  cause: [miscount],
   lecture: 'a-leader-that-is-removed',
 };
 export const outsiderElected = counted('outsider', raft.electedByMajority, {
@@ -100,7 +118,7 @@ const ofJoint: Rule = {
     'Under a joint configuration, an election and a commit each need majorities of the old and of the new voters. ' +
     'The leader that appended it may use just the old ones until it is committed.',
   source: 'Raft §6',
-  cause: [miscounted],
+  cause: [miscount],
   lecture: 'joint-consensus',
 };
 export const jointElected = counted('joint', raft.electedByMajority, {
@@ -118,7 +136,7 @@ export const readByQuorum: AnyProperty = {
   class: 'safety',
   rule: 'A leader answers a read only once a quorum has confirmed, after the read arrived, that it is still the leader.',
   source: 'thesis §4.1, §6.4',
-  cause: [miscounted],
+  cause: [miscount],
   lecture: 'the-model',
 };
 
@@ -128,11 +146,16 @@ export const membersServed: AnyProperty = {
   class: 'liveness',
   rule: 'A leader sends heartbeats to all members of its configuration, including learners and new members.',
   source: 'thesis §4.2.1',
-  cause: [cause({ text: heartbeatMissing })],
+  cause: [heartbeatMissing],
   lecture: 'learners',
 };
 
-export const onlyVotersStand = raft.handlerRule({
+const standsAsOutsider = violationKind(
+  ({ node, term, configuration }: { node: NodeId; term: number; configuration: raft.Configuration }) =>
+    `${node} stands for election in term ${term}. Its configuration is ${raft.describeConfiguration(configuration)}.`,
+);
+
+export const onlyVotersStand = nodeRule({
   id: 'only-voters-stand',
   class: 'liveness',
   rule: 'Only a voter, or a former voter that does not know whether its removal is committed, stands for election.',
@@ -144,16 +167,20 @@ export const onlyVotersStand = raft.handlerRule({
   ],
   lecture: 'learners',
   goal: 'a server starts an election',
-  readsLog: true,
-  judge(handler, server) {
-    if (!raft.beginsTerm(handler)) return false;
-    const { node, before, after } = handler;
-    const { configuration, commitIndex } = statusIn(before);
-    if (raft.isVoter(configuration, node) || isLeaving(node, server.log, commitIndex)) return true;
-    return (
-      `${node} stands for election in term ${after.term}. ` +
-      `Its configuration is ${raft.describeConfiguration(configuration)}.`
-    );
+  perNode: raft.serverWithLog,
+  on: {
+    handled: raft.eachHandler((handler, server) => {
+      if (!raft.beginsTerm(handler)) return false;
+      const { node, before, after } = handler;
+      const { configuration, commitIndex } = statusIn(before);
+      if (raft.isVoter(configuration, node) || isLeaving(node, server.log, commitIndex)) return true;
+      return raft.wrongStatus(
+        handler,
+        'term',
+        { below: after.term },
+        standsAsOutsider({ node, term: after.term, configuration }),
+      );
+    }),
   },
 });
 
@@ -162,7 +189,7 @@ export function isAmongVoters({
   node,
   from,
   before,
-}: Pick<raft.RaftFacts['handled'], 'node' | 'from'> & { before: unknown }): boolean {
+}: Pick<MembershipFacts['handled'], 'node' | 'from'> & { before: unknown }): boolean {
   if (from === null) return true;
   const { configuration } = statusIn(before);
   return raft.isVoter(configuration, node) && raft.isVoter(configuration, from);
@@ -174,7 +201,7 @@ const ofAnybody = {
   rule: 'A server votes and accepts entries regardless of whether it or the sender is in its configuration.',
   source: 'thesis §4.1',
   cause: [
-    { ...stalled, saying: ['does not become leader'] },
+    causeOf(doesNotLead, stalled),
     'The sender may have a later configuration than you. ' +
       'Only candidates and leaders consult theirs, to decide whom to ask and whom to count.',
   ],
@@ -186,22 +213,44 @@ export const anyLeaderAnswered = raft.answering(
   (handler) => !isAmongVoters(handler),
 );
 
-export const anybodyAnswered = raft.handlerRule({
+export const anybodyAnswered = nodeRule({
   ...ofAnybody,
   goal: 'a server votes although it or the candidate is not a voter',
-  readsLog: true,
-  judge(handler, server) {
-    const { node, from, message, before, after } = handler;
-    if (message?.type !== 'requestVote' || isAmongVoters(handler) || raft.isAskedAgain(handler)) return false;
-    if (raft.grantsVote(handler)) return true;
-    const isIgnored = message.term > after.term && !raft.maySayNo(handler, server);
-    if (!(isIgnored || raft.isFree(handler, server))) return false;
-    if (!raft.isUpToDate(message, raft.lastEntryOf(server.log))) return false;
-    return raft.voteOwed(
-      handler,
-      () =>
-        `${node} has the configuration ${raft.describeConfiguration(statusIn(before).configuration)}. ` +
-        `It is free to vote and the log of ${from} is up-to-date, yet it does not grant its vote.`,
-    );
+  perNode: raft.serverWithLog,
+  on: {
+    handled: raft.eachHandler((handler, server) => {
+      const { node, from, message, before, after } = handler;
+      if (message?.type !== 'requestVote' || isAmongVoters(handler) || raft.isAskedAgain(handler)) return false;
+      if (raft.grantsVote(handler)) return true;
+      const isIgnored = message.term > after.term && !raft.maySayNo(handler, server);
+      if (!(isIgnored || raft.isFree(handler, server))) return false;
+      if (!raft.isUpToDate(message, raft.lastEntryOf(server.log))) return false;
+      return raft.voteOwed(
+        handler,
+        () =>
+          `${node} has the configuration ${raft.describeConfiguration(statusIn(before).configuration)}. ` +
+          `It is free to vote and the log of ${from} is up-to-date, yet it does not grant its vote.`,
+      );
+    }),
   },
 });
+
+// ── For the property tests of `isQuorum` ─────────────────────────────────────────────────────────────────────────────
+
+export const quorumIsMajority: Rule = {
+  id: 'quorum-is-majority',
+  class: 'safety',
+  rule: 'A quorum includes more than half of the voters.',
+  source: 'thesis §4.1',
+  cause: 'The list may include learners and non-members, which do not count. Exactly half is not enough.',
+  lecture: 'the-model',
+};
+
+export const jointIsBoth: Rule = {
+  id: 'joint-is-both',
+  class: 'safety',
+  rule: 'A quorum of a joint configuration includes more than half of the old voters, and more than half of the new.',
+  source: 'Raft §6',
+  cause: 'Count voters and next separately, and require a majority of each.',
+  lecture: 'joint-consensus',
+};

@@ -1,8 +1,10 @@
 /** Liveness properties: what must happen when all servers are up and the network is healthy. */
-import { type NodeId, Overdue, type Ref, type Rule, typed } from '#course';
+import { type NodeId, Overdue, type Ref, type Rule, typed, violationKind } from '#course';
 import * as raft from '#lab/06-raft-replication';
 import { stalled } from '../causes/progress.ts';
-import { describeRequest, type MembershipTypes } from './requests.ts';
+import type { MembershipTypes } from '../protocol.ts';
+import { describeRequest } from './requests.ts';
+import { configurationApplied, describeLastCommitted, retriesInVain } from './waits.ts';
 
 const { property } = typed<MembershipTypes>();
 
@@ -41,6 +43,24 @@ interface Recovery {
   pending: { readonly change: raft.Change; readonly ref: Ref }[];
   readonly commitIndices: Map<NodeId, number>;
 }
+
+interface Committed {
+  readonly configuration: raft.Configuration;
+}
+
+const lateCommandUnapplied = violationKind(
+  ({ configuration }: Committed) => `${raft.noLateCommand()} ${describeLastCommitted(configuration)}`,
+);
+
+const staysJoint = violationKind(
+  ({ configuration }: Committed) =>
+    `The joint configuration is never completed. ${describeLastCommitted(configuration)}`,
+);
+
+const memberBehind = violationKind(
+  ({ node, index, commitIndex }: raft.Behind) =>
+    `Index ${index} is committed. At the end of the run, member ${node} has commitIndex ${commitIndex}.`,
+);
 
 /** The rule as a storm checks it: the operator's change succeeds, and all members apply a new command. */
 export const recovers = (rule: Rule) =>
@@ -82,33 +102,39 @@ export const recovers = (rule: Rule) =>
     },
     missing({ configuration, index, lateIndex, lateAsked, commits, pending, commitIndices }) {
       if (configuration === undefined) return undefined;
-      const stays = `The last committed configuration is ${raft.describeConfiguration(configuration)}.`;
-      if (lateIndex === null) return raft.lateCommandMissing(lateAsked, ` ${stays}`);
-      if (configuration.next !== null) {
-        const because = `The joint configuration is never completed. ${stays}`;
+      if (lateIndex === null) return raft.lateCommandMissing(lateAsked, lateCommandUnapplied({ configuration }));
+      if (configuration.next !== null)
         return new Overdue(
           {
             nodes: [],
             must: 'commit the new configuration',
+            absent: configurationApplied,
             since: commits.after(index - 1),
           },
-          because,
+          staysJoint({ configuration }),
         );
-      }
       const [first] = pending;
       const last = pending.at(-1);
       // Two rounds of requests may have been in flight when the operator's goal was reached.
       if (first !== undefined && last !== undefined && pending.length > 2 * commitIndices.size) {
-        const change = describeRequest(last.change);
-        const because = `The operator keeps requesting ${change} without success. ${stays}`;
-        return new Overdue({ nodes: [], must: `carry out ${change}`, since: first.ref }, because);
+        const { change } = last;
+        return new Overdue(
+          { nodes: [], must: `carry out ${describeRequest(change)}`, absent: configurationApplied, since: first.ref },
+          retriesInVain({ change, configuration }),
+        );
       }
       const needed = Math.max(index, lateIndex);
       const behind = [...commitIndices].find(([id, it]) => it < needed && raft.isMember(configuration, id));
       if (behind === undefined) return undefined;
       const [node, commitIndex] = behind;
-      const because =
-        `Index ${needed} is committed. ` + `At the end of the run, member ${node} has commitIndex ${commitIndex}.`;
-      return new Overdue({ nodes: [node], must: `commit index ${needed}`, since: commits.after(commitIndex) }, because);
+      return new Overdue(
+        {
+          nodes: [node],
+          must: `commit index ${needed}`,
+          absent: { kind: 'status' },
+          since: commits.after(commitIndex),
+        },
+        memberBehind({ node, index: needed, commitIndex }),
+      );
     },
   });

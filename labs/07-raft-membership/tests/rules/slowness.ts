@@ -5,7 +5,6 @@
 import { type AnyProperty, type Facts, Overdue, type Rule, typed, Violation } from '#course';
 import * as raft from '#lab/06-raft-replication';
 import { waitsForHeartbeat } from '../causes/progress.ts';
-import { cause } from '../causes/safety.ts';
 
 const { property } = typed<raft.ReplicationTypes>();
 
@@ -15,10 +14,10 @@ export const replicationKeepsUp: Rule = {
   rule: 'A leader sends entries fast enough for its changes and transfers to meet their deadlines.',
   source: 'thesis §4.2.1',
   cause: [
-    cause({
+    {
       if: waitsForHeartbeat,
       text: 'The next entries wait for a heartbeat. Send them as soon as a reply arrives, or send full batches.',
-    }),
+    },
   ],
   lecture: 'learners',
 };
@@ -38,7 +37,7 @@ function reporting(reports: 'slow' | 'stuck', deadline: AnyProperty): AnyPropert
   if (deadline.kind !== 'always') throw new Error(`"${deadline.id}" must be an invariant.`);
   const handlers = deadline.on as Handlers; // each is called only with its own kind of fact
 
-  function step(kind: string, state: Split, fact: { readonly at: number }): Split | Violation {
+  function follow(kind: string, state: Split, fact: { readonly at: number }): Split | Violation {
     const handler = handlers[kind];
     if (handler === undefined || state.isOver) return state;
     const found = handler(state.inner, fact);
@@ -47,11 +46,14 @@ function reporting(reports: 'slow' | 'stuck', deadline: AnyProperty): AnyPropert
       return state;
     }
     state.isOver = true;
-    const latest = state.backlog.stepBefore(fact.at);
+    const latest = state.backlog.progressBefore(fact.at);
     if (latest === undefined || latest.ref < found.first) return reports === 'stuck' ? found : state;
     if (reports === 'stuck') return state;
     const because = `${found.because} ${latest.follower} makes steady progress, but is still catching up.`;
-    return new Overdue({ nodes: [latest.follower], must: 'catch up', since: found.first }, because);
+    return new Overdue(
+      { nodes: [latest.follower], must: 'catch up', absent: raft.acknowledgement, since: found.first },
+      because,
+    );
   }
 
   return property<Split>({
@@ -65,15 +67,15 @@ function reporting(reports: 'slow' | 'stuck', deadline: AnyProperty): AnyPropert
     exercised: ({ inner }) => deadline.exercised(inner),
     on: {
       ...Object.fromEntries(
-        Object.keys(handlers).map((kind) => [kind, (state: Split, fact: Facts['send']) => step(kind, state, fact)]),
+        Object.keys(handlers).map((kind) => [kind, (state: Split, fact: Facts['send']) => follow(kind, state, fact)]),
       ),
       write(state, fact) {
         state.backlog.write(fact);
-        return step('write', state, fact);
+        return follow('write', state, fact);
       },
       send(state, fact) {
         state.backlog.send(fact);
-        return step('send', state, fact);
+        return follow('send', state, fact);
       },
     },
   });

@@ -10,8 +10,8 @@ import {
   typed,
 } from '#course';
 import * as raft from '#lab/06-raft-replication';
+import type { MembershipTypes } from '../protocol.ts';
 import { RECOVERY } from '../rules/deadlines.ts';
-import type { MembershipTypes } from '../rules/requests.ts';
 import { type Kind, promises } from './domain.ts';
 import { isContent, type Operated, withOperator } from './operator.ts';
 

@@ -1,7 +1,7 @@
 /** What the handout promises about the worlds of this lab. Storms draw from it. */
 import { type Features, typed, type WorldPlan } from '#course';
 import * as raft from '#lab/06-raft-replication';
-import type { MembershipTypes } from '../rules/requests.ts';
+import type { MembershipTypes } from '../protocol.ts';
 
 const { domain } = typed<MembershipTypes>();
 

@@ -4,8 +4,9 @@
  */
 import { type Draw, type NodeId, typed, type Workload, type WorkloadReaction } from '#course';
 import * as raft from '#lab/06-raft-replication';
+import type { MembershipTypes } from '../protocol.ts';
 import { INSISTS } from '../rules/recovery.ts';
-import { type MembershipTypes, without } from '../rules/requests.ts';
+import { without } from '../rules/requests.ts';
 import type { Demand, Kind } from './domain.ts';
 
 const { workload } = typed<MembershipTypes>();

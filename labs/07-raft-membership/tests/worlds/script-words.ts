@@ -4,7 +4,9 @@
  */
 import { type Instruction, type NodeId, type RequestPlan, type Script, script, typed, type Watch } from '#course';
 import * as raft from '#lab/06-raft-replication';
-import { describeOutcome, describeRequest, fulfils, type MembershipTypes } from '../rules/requests.ts';
+import type { MembershipTypes } from '../protocol.ts';
+import { describeRequest, fulfils } from '../rules/requests.ts';
+import { changeNotMade, doesNotLead } from '../rules/waits.ts';
 import { configuration, entriesOf } from './clusters.ts';
 
 const { ask, expect, may, never, output, reboot, wait } = script;
@@ -112,18 +114,12 @@ export function mustBeMade(request: raft.Change, within: number): Instruction {
   const where = whereOutput(
     (value) => value.type === 'applied' && value.command.type === 'configuration' && fulfils(value.command, request),
   );
-  // It names no request, because each retry has its own id, and a leader may inherit the change without being asked.
-  const sentence = `No server applies ${describeOutcome(request)} within ${within} ms.`;
   const fields = { type: 'applied', command: { type: 'configuration' } };
-  return expect({ kind: 'output', where, fields }, within, sentence);
+  return expect({ kind: 'output', where, fields }, within, changeNotMade({ change: request, within }));
 }
 
 export const mustLead = (node: NodeId, within = CHANGE): Instruction =>
-  expect(
-    raft.becomes(node, 'leader'),
-    within,
-    `${node} does not become leader within ${within} ms${within === CHANGE ? ', including the tolerance' : ''}.`,
-  );
+  expect(raft.becomes(node, 'leader'), within, doesNotLead({ node, within, hasTolerance: within === CHANGE }));
 
 /**
  * A leader asked to leave may hand over instead, so from `at` ms the operator repeatedly asks the other servers too.

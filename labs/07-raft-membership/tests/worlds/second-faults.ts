@@ -1,7 +1,7 @@
 /** A world for storms in which faults strike in the middle of a change or a transfer. */
 import { type Draw, drawFaults, type FaultProfile, type PlannedWorld, typed } from '#course';
 import type * as raft from '#lab/06-raft-replication';
-import type { MembershipTypes } from '../rules/requests.ts';
+import type { MembershipTypes } from '../protocol.ts';
 import { carriesChange, stormy } from './clusters.ts';
 
 const { whereMessage } = typed<MembershipTypes>();

@@ -22,7 +22,6 @@ export * from './rules/stored-log.ts';
 export * from './rules/terms.ts';
 export * from './rules/timeouts.ts';
 export * from './rules/voters.ts';
-export * from './transition.ts';
 export * from './worlds/clusters.ts';
 export * from './worlds/domain.ts';
 export * from './worlds/script-words.ts';

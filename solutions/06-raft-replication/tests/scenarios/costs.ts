@@ -115,7 +115,7 @@ export const costTests: readonly Test[] = [
         expect(
           raft.applies('s2', put('ann', 1, 'a')),
           raft.REPAIR,
-          `s2 takes too long to catch up: it does not apply command 1 from ann within ${raft.REPAIR} ms.`,
+          raft.catchesUpSlowly({ node: 's2', client: 'ann', seq: 1, within: raft.REPAIR }),
           raft.afterReplication('s2'),
         ),
       ),

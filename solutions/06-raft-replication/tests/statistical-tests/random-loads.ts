@@ -41,8 +41,13 @@ function commandsOnly(draw: Draw): PlannedWorld {
 
 const LOADS = 300;
 
+/** The rule's own causes need a single run to look at. */
+const waitsForTimer =
+  'Appending, sending and counting a command must not wait for the next heartbeat. If you batch with a timer, it ' +
+  'must be shorter than half a heartbeatInterval, and later requests must not postpone it.';
+
 const limits: readonly (readonly [AnyProperty, string])[] = [
-  [raft.commandsNotDeferred, '% with a deferred command'],
+  [{ ...raft.commandsNotDeferred, cause: waitsForTimer }, '% with a deferred command'],
   [raft.messagesPerCommand, '% with too many messages'],
   [raft.bytesPerCommand, '% with too many bytes'],
 ];

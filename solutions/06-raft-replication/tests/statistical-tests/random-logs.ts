@@ -1,7 +1,7 @@
 /**
  * How many round trips a leader needs to find where a follower's log agrees with its own (§5.3), for logs of any shape.
  */
-import { type Draw, filters, statisticalTest, type Test, typed, type Workload } from '#course';
+import { type Draw, filters, sentIn, statisticalTest, type Test, typed, type Workload } from '#course';
 import * as raft from '#lab/06-raft-replication';
 
 const { fold, whereMessage } = typed<raft.ReplicationTypes>();
@@ -85,7 +85,7 @@ export const randomLogs: Test = statisticalTest({
     }),
     on: {
       handled(tries, handler) {
-        const reply = raft.sentIn(handler, 'appendReply');
+        const reply = sentIn(handler, 'appendReply');
         if (reply?.success) tries.hasMatched = true;
         else if (reply && handler.message?.type === 'appendEntries') tries.refused.add(handler.message.prevLogIndex);
         return tries;

@@ -1,7 +1,7 @@
 /** The quorum rules as property tests of `isQuorum`. */
 import { fc, type Json, type NodeId, propertyTest, type Rule } from '#course';
 import * as raft from '#lab/06-raft-replication';
-import { without } from './requests.ts';
+import { without } from '../rules/requests.ts';
 
 const IDS = ['s1', 's2', 's3', 's4', 's5', 's6', 's10'];
 const some = fc.shuffledSubarray(IDS);
@@ -45,21 +45,3 @@ export const quorumTest = (test: { id: string; title: string; part: string; ownR
     },
     check: (args, answer) => check(args, answer, test.ownRule.class === 'safety'),
   });
-
-export const quorumIsMajority: Rule = {
-  id: 'quorum-is-majority',
-  class: 'safety',
-  rule: 'A quorum includes more than half of the voters.',
-  source: 'thesis §4.1',
-  cause: 'The list may include learners and non-members, which do not count. Exactly half is not enough.',
-  lecture: 'the-model',
-};
-
-export const jointIsBoth: Rule = {
-  id: 'joint-is-both',
-  class: 'safety',
-  rule: 'A quorum of a joint configuration includes more than half of the old voters, and more than half of the new.',
-  source: 'Raft §6',
-  cause: 'Count voters and next separately, and require a majority of each.',
-  lecture: 'joint-consensus',
-};

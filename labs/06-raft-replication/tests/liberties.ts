@@ -4,8 +4,8 @@
  */
 import { type Liberty, type NodeId, type Rule, typed } from '#course';
 import * as raft from '#lab/shared/raft';
-import { ranges } from '../worlds/domain.ts';
-import { acknowledged } from './log-rule.ts';
+import { acknowledged } from './rules/stored-log.ts';
+import { ranges } from './worlds/domain.ts';
 
 const { liberty } = typed<raft.RaftTypes>();
 
@@ -148,8 +148,8 @@ function keysIn(message: raft.RaftMessage): { key: string; index: number }[] {
   if (message.type === 'installSnapshot')
     return message.data.store.map(({ key }) => ({ key, index: message.lastIncludedIndex }));
   if (message.type !== 'appendEntries') return [];
-  return message.entries.flatMap(({ command }, place) =>
-    command.type === 'client' ? { key: command.op.key, index: message.prevLogIndex + 1 + place } : [],
+  return message.entries.flatMap(({ command }, offset) =>
+    command.type === 'client' ? { key: command.op.key, index: message.prevLogIndex + 1 + offset } : [],
   );
 }
 

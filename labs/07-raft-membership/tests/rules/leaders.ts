@@ -1,0 +1,118 @@
+/** What a leader knows when it acts on the operator's requests. */
+import { type Facts, type NodeId, optionsAt, type Tracker } from '#course';
+import * as raft from '#lab/06-raft-replication';
+import type { MembershipTypes } from '../protocol.ts';
+
+export const momentOf = ({ at, ref }: Pick<Facts['request'], 'at' | 'ref'>): raft.Moment => ({ began: at, at, ref });
+
+/** What a server knows in its latest term. */
+export class Leadership {
+  /** By id. */
+  readonly open = new Map<number, raft.OperatorRequest>();
+  readonly matches = new raft.Matches();
+  /** When each follower last sent a success reply. */
+  readonly heard = new Map<NodeId, raft.Moment>();
+  /** The entries that it has appended as leader. */
+  own: (raft.Moment & { readonly index: number })[] = [];
+  term = 0;
+  /** Its commitIndex when this handler started. */
+  commitIndex = 0;
+  /** As `raft.Server.resumed`. */
+  resumed = 0;
+  /** The term of the leader whose message it is handling. */
+  follows = 0;
+  /** The configuration before its latest change. */
+  replaced: raft.Replaced | undefined;
+
+  enter(term: number): void {
+    if (term <= this.term) return;
+    this.term = term;
+    this.own = [];
+    this.heard.clear();
+  }
+
+  /** Whether a quorum has this index, along with an entry from this term. */
+  hasCommitted(index: number, node: NodeId, cluster: raft.Configuration): boolean {
+    if (index <= this.commitIndex) return true;
+    const [first] = this.own;
+    if (first === undefined) return false;
+    const having = [node, ...this.matches.followersWith(Math.max(index, first.index), this.term)];
+    const old = this.replaced && raft.stillCounts(this.replaced, this) ? [this.replaced.cluster] : [];
+    return [cluster, ...old].some((it) => raft.isQuorum(it, (id) => having.includes(id)));
+  }
+}
+
+/** An entry that a server appends as leader. */
+export interface Appending extends raft.OfNode, raft.Moment {
+  readonly index: number;
+  readonly entry: raft.Entry;
+  readonly configuration: raft.Configuration | undefined;
+}
+
+export interface Leader extends raft.Stored {
+  readonly options: raft.MembershipOptions;
+  leadership: Leadership;
+  /** For a rule's `on.write`: what the write appends, unless it comes from another leader or appends nothing. */
+  appending: Appending | undefined;
+}
+
+/** A rule sees `log` and `leadership` as they were before a request, a write, an output or the end of a handler. */
+export const leaders: Tracker<Leader, MembershipTypes> = {
+  watches: raft.isJudged,
+  initial: (node, context) => ({
+    ...raft.storedLog.initial(node, context),
+    options: optionsAt(context, node),
+    leadership: new Leadership(),
+    appending: undefined,
+  }),
+  before: {
+    deliver(fact, { leadership }) {
+      const { from, message } = fact;
+      leadership.matches.add(fact);
+      if (raft.isFromLeader(message)) leadership.follows = message.term;
+      const isSuccess = raft.acknowledged(message) > 0 || (message.type === 'appendReply' && message.success);
+      if (isSuccess && message.term === leadership.term) leadership.heard.set(from, momentOf(fact));
+    },
+    write(fact, leader) {
+      const added = raft.appended(fact);
+      leader.appending = undefined;
+      if (added === undefined || added.entry.term <= leader.leadership.follows) return;
+      leader.leadership.enter(added.entry.term);
+      const { node, at, ref } = fact;
+      const { index, entry } = added;
+      leader.appending = { node, began: at, at, ref, index, entry, configuration: raft.appendedConfiguration(fact) };
+    },
+    resume({ at }, { leadership }) {
+      leadership.resumed = at;
+    },
+    handled({ at, began }, { leadership }) {
+      if (at > began) leadership.resumed = at;
+    },
+  },
+  after: {
+    request({ request }, { leadership }) {
+      if ('id' in request) leadership.open.set(request.id, request);
+    },
+    write(fact, leader) {
+      const { log, leadership, appending } = leader;
+      if (appending !== undefined) {
+        leadership.own.push(appending);
+        leadership.replaced = raft.replacedBy(fact, log) ?? leadership.replaced;
+      }
+      raft.followWrite(leader, fact);
+    },
+    output({ value }, { leadership }) {
+      if ('id' in value) leadership.open.delete(value.id);
+    },
+    handled({ after }, { leadership }) {
+      if (after.role !== 'leader') leadership.open.clear();
+      leadership.enter(after.term);
+      leadership.commitIndex = after.commitIndex;
+      leadership.follows = 0;
+    },
+    crash(_, leader) {
+      raft.followCrash(leader);
+      leader.leadership = new Leadership();
+    },
+  },
+};
