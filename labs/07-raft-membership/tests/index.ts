@@ -1,12 +1,11 @@
 /**
  * `#lab/07-raft-membership`: the rules, worlds and script words for membership changes. The rules of labs 05 and 06
- * already count using a server's configuration. `quorums.ts` awards points for the new cases, and `protocol.ts` checks
+ * already count using a server's configuration. `quorums.ts` awards points for the new cases, and `earlier.ts` checks
  * the rest as a single rule.
  */
 export * from '#lab/06-raft-replication';
 export {
   clientsStillAnswered,
-  earlierRules,
   harmIn,
   type MembershipTypes,
   partA,
@@ -22,6 +21,7 @@ export * from './rules/answers.ts';
 export * from './rules/changes.ts';
 export { REPLY_WITHIN } from './rules/clients.ts';
 export * from './rules/deadlines.ts';
+export { earlierRules } from './rules/earlier.ts';
 export * from './rules/in-force.ts';
 export * from './rules/leaving.ts';
 export * from './rules/overlap.ts';

@@ -1,28 +1,15 @@
 /** The protocol's roles, the rules that each part checks, and the builders for its tests. */
-import {
-  type AnyProperty,
-  inherited,
-  keptRules,
-  type Protocol,
-  type Rule,
-  record,
-  roleOf,
-  Type,
-  typed,
-  unscored,
-  withReference,
-} from '#course';
+import { type AnyProperty, inherited, type Protocol, record, roleOf, Type, unscored, withReference } from '#course';
 import * as raft from '#lab/06-raft-replication';
-import { stalled } from './causes/progress.ts';
 import { answersTrue, reasonsAccurate } from './rules/answers.ts';
 import * as changes from './rules/changes.ts';
 import { everyClientAnswered } from './rules/clients.ts';
+import { carriedOver, earlierRules, ofClients, wireFormat } from './rules/earlier.ts';
 import { inForceWhenAppended, rolledBack, snapshotConfiguration, snapshotInForce } from './rules/in-force.ts';
 import * as leaving from './rules/leaving.ts';
 import { quorumsOverlap } from './rules/overlap.ts';
 import * as quorums from './rules/quorums.ts';
 import { changesMade, mixedClusterWorks, recovers } from './rules/recovery.ts';
-import { type MembershipFacts, statusIn } from './rules/requests.ts';
 import * as transfers from './rules/transfers.ts';
 
 export interface MembershipTypes {
@@ -33,25 +20,11 @@ export interface MembershipTypes {
   readonly options: raft.MembershipOptions;
 }
 
-const { property } = typed<MembershipTypes>();
-
 const server = roleOf('Server', {
   request: raft.MembershipRequest,
   output: raft.MembershipOutput,
   status: raft.MembershipStatus,
 });
-
-/** Among your own servers these conventions are only remarks, but here another program relies on them. */
-const wireFormat: Rule = {
-  id: 'wire-format',
-  class: 'convention',
-  rule:
-    'A server copes with the liberties of other designs. In a mixed cluster, hints, rounds and batches are as lab 06 ' +
-    'describes.',
-  source: 'the handout',
-  cause: [],
-  lecture: 'the-model',
-};
 
 export const protocol: Protocol = {
   id: 'raft-membership',
@@ -75,69 +48,6 @@ export const protocol: Protocol = {
 const mixed = withReference({ ...protocol, id: 'raft-mixed', roles: { server, reference: server } }, 'reference');
 
 // ── Earlier rules ───────────────────────────────────────────────────────────────────────────────────────────────────
-
-/** Hides the operator from a lab 06 rule, which should see only the clients. */
-function ofClients({ on, ...rule }: AnyProperty): AnyProperty {
-  const request = (state: unknown, fact: MembershipFacts['request']) =>
-    'id' in fact.request ? state : on.request?.(state, fact);
-  const output = (state: unknown, fact: MembershipFacts['output']) =>
-    'id' in fact.value ? state : on.output?.(state, fact);
-  return property({ ...rule, on: { ...on, ...(on.request && { request }), ...(on.output && { output }) } });
-}
-
-const { onlyIn, isAmongVoters } = quorums;
-
-type Handler = MembershipFacts['handled'];
-
-/** A voter may adopt the message's term and stand for election in the same handler. */
-const isLateSuccessor = ({ message, before }: Handler): boolean =>
-  message?.type === 'timeoutNow' && message.term > (before?.term ?? 0);
-
-/** A reply from a non-member may be ignored. An ignored request is reported by `anybody-answered`. */
-function ignoresStranger(handler: Handler): boolean {
-  const { from, message, sends, before, after } = handler;
-  if (from === null || after.term !== before?.term) return false;
-  if (message?.type === 'appendEntries' || message?.type === 'requestVote')
-    return !isAmongVoters(handler) && !sends.some(({ to, message }) => to === from && message.type.endsWith('Reply'));
-  return message?.type !== 'installSnapshot' && !raft.isMember(statusIn(before).configuration, from);
-}
-
-/** Where these rules still apply. The other cases are either judged by this lab's rules or explicitly permitted. */
-const narrowed = new Map<AnyProperty, (handler: Handler) => boolean>([
-  [raft.electedByMajority, quorums.sendsAsFollower],
-  [raft.leaderStays, ({ node, after }) => raft.isVoter(statusIn(after).configuration, node)],
-  [raft.stepsDown, (it) => !ignoresStranger(it) && !isLateSuccessor(it)],
-  [raft.candidateAsks, (it) => !isLateSuccessor(it)],
-  [raft.followsFigure2, (it) => isAmongVoters(it) && !isLateSuccessor(it)],
-  [raft.requestsAnswered, isAmongVoters],
-  [raft.freshLogAccepted, isAmongVoters],
-]);
-
-const replaced: readonly AnyProperty[] = [
-  raft.commitByMajority,
-  raft.majorityWins,
-  raft.heartbeats,
-  raft.leaderInTheEnd,
-];
-
-const carriedOver = (rules: readonly AnyProperty[]): AnyProperty[] =>
-  rules.flatMap((rule) => {
-    if (rule === raft.leaderAnswered) return raft.answering(raft.answeredRule, isAmongVoters);
-    const applies = narrowed.get(rule);
-    return replaced.includes(rule) ? [] : ofClients(applies ? onlyIn(applies, rule) : rule);
-  });
-
-const about = {
-  source: 'the handout',
-  cause: [stalled],
-  lecture: 'the-model',
-};
-
-/** The conventions of earlier parts keep their own ids. */
-export const earlierRules = {
-  ...keptRules('earlier', 'labs 05 and 06, and of the earlier parts,', about),
-  conventions: keptRules('earlier', 'labs 05 and 06', about).conventions,
-};
 
 const held = (from: string, notes: string, properties: readonly AnyProperty[], kept = earlierRules): AnyProperty[] =>
   inherited({ kept, from, notes, properties, goalOf: inForceWhenAppended });
