@@ -1,6 +1,6 @@
 /** The figures of chapter 09: the lab's solution and a known-wrong variant, in small scenarios. */
 import type { MessageFilter } from '#course';
-import { figure, type NodeId, script } from '#figure';
+import { figure, filters, type NodeId, script } from '#figure';
 import * as lab from '#lab/09-mapreduce-gfs-bigtable';
 import type { Replica } from '../../labs/09-mapreduce-gfs-bigtable/messages.ts';
 import { chunkLabel, jobLabel } from './labels.ts';
@@ -98,7 +98,7 @@ const chunk = (replicas: number, clients: NodeId[], filters: readonly MessageFil
 });
 
 const lostWrite = {
-  ...chunk(3, ['c1', 'c2'], [{ to: 's3', type: 'write', nth: 1, then: { kind: 'drop' } }]),
+  ...chunk(3, ['c1', 'c2'], [filters.drop({ to: 's3', type: 'write', nth: 1 })]),
   script: [wait(13), ask('c1', append('A')), wait(4), ask('c2', append('B'))],
   from: 's1 receives append',
 };

@@ -1,6 +1,6 @@
 /** The figures of chapter 10: the lab's solution and known-wrong variants, in small scenarios. */
-import { filters, type MessageFilter } from '#course';
-import { type Figure, figure, script } from '#figure';
+import type { MessageFilter } from '#course';
+import { type Figure, figure, filters, script } from '#figure';
 import * as lab from '#lab/10-sharded-store';
 import type { GroupStatus, Op } from '../../labs/10-sharded-store/messages.ts';
 

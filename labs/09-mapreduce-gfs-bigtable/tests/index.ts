@@ -1,4 +1,4 @@
-/** Lab 09's rules and worlds, for its tests, its playground and its chapter's figures. */
+/** Lab 09's rules and worlds, for its tests, its playground and its chapters' figures. */
 
 export * from './liberties.ts';
 export * from './protocol.ts';
@@ -13,4 +13,5 @@ export * from './worlds/jobs.ts';
 export * from './worlds/mapreduce.ts';
 export * from './worlds/models.ts';
 export * from './worlds/scenarios.ts';
+export * from './worlds/script-words.ts';
 export * from './worlds/tablet-clients.ts';

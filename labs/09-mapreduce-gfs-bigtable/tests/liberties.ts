@@ -1,8 +1,8 @@
 /** What the scripted master does, although some designs never would. */
 import { type Rule, testsOf, typed } from '#course';
 import type { GfsMessage } from '../messages.ts';
-import { oldWriteConfirmed } from './causes/gfs.ts';
-import { chunkservers, type GfsTypes } from './protocol.ts';
+import { oldWriteConfirmed, type Run } from './causes/gfs.ts';
+import { chunkservers } from './protocol.ts';
 import { PERIOD } from './worlds/faults.ts';
 
 // `GfsTypes` is inferred from the protocol, which lists this liberty.
@@ -22,7 +22,7 @@ export const interoperable: Rule = {
   class: 'convention',
   rule: 'A chunkserver copes with the liberties of other designs.',
   source: 'GFS §4.5',
-  cause: [typed<GfsTypes>().cause({ text: oldWriteConfirmed })],
+  cause: [(run: Run) => oldWriteConfirmed(run)],
   lecture: 'stale-replicas',
 };
 

@@ -1,20 +1,21 @@
 /** The pictures of state: a timeline of tasks, the replicas of a chunk, and the layers of a tablet. */
 import {
   type Box,
+  conflictingOperations,
+  type DetailedViolation,
   type DrawPicture,
+  involves,
   legendOf,
-  mentions,
   type NodeView,
   type Picture,
   type PictureRow,
-  showName,
   times,
   toMicros,
 } from '#course';
 import type { Entry, FileRecord, Manifest } from '../messages.ts';
 import type { GfsTypes, JobTypes, TabletTypes } from './protocol.ts';
 import { applyChange, type Files, isChange } from './rules/files.ts';
-import { showRecord, showRow } from './rules/names.ts';
+import { recordIn } from './rules/gfs.ts';
 
 // How many periods, offsets and entries fit.
 const PERIODS = 14;
@@ -51,11 +52,11 @@ const nowIn = (nodes: readonly (NodeView<JobTypes> | NodeView<GfsTypes>)[]): num
   Math.max(...nodes.map(({ sent, received }) => Math.max(sent.at(-1)?.at ?? 0, received.at(-1)?.at ?? 0)));
 
 /** The row of the coordinator or the file system. If there are many files, it keeps those that the violation names. */
-function summaryOf(view: NodeView<JobTypes>, violation: string): PictureRow {
+function summaryOf(view: NodeView<JobTypes>, violation: DetailedViolation | undefined): PictureRow {
   const { node, role, outputs, options } = view;
   if (role === 'coordinator') return { node, summary: outputs.length > 0 ? 'finished' : '', boxes: [] };
   const files = filesIn([view]).flatMap(({ name }) => (name.startsWith(`${options.output}/`) ? name : []));
-  const named = files.filter((it) => mentions(violation, it));
+  const named = files.filter((it) => involves(violation, it));
   const many =
     named.length > 0 ? `${named.join(' ')} and ${files.length - named.length} more` : `${files.length} output files`;
   return { node, summary: files.length > ENTRIES ? many : files.join(' '), boxes: [] };
@@ -72,7 +73,7 @@ const executionMarks = (rows: readonly PictureRow[]) => [
 ];
 
 /** A model check has no clock, so only the order of the executions means anything. */
-function sequence(nodes: readonly NodeView<JobTypes>[], violation: string): Picture {
+function sequence(nodes: readonly NodeView<JobTypes>[], violation: DetailedViolation | undefined): Picture {
   const rows = nodes.map((view) =>
     view.role === 'worker'
       ? { node: view.node, summary: '', boxes: executionsOf(view, 0).map(boxOf) }
@@ -85,7 +86,7 @@ function sequence(nodes: readonly NodeView<JobTypes>[], violation: string): Pict
   };
 }
 
-function timeline(nodes: readonly NodeView<JobTypes>[], violation: string): Picture {
+function timeline(nodes: readonly NodeView<JobTypes>[], violation: DetailedViolation | undefined): Picture {
   const { period = 1 } = nodes.find(({ role }) => role === 'worker')?.options ?? {};
   const now = nowIn(nodes);
   const periodOf = (at: number) => Math.floor(at / 1000 / period);
@@ -121,18 +122,15 @@ function timeline(nodes: readonly NodeView<JobTypes>[], violation: string): Pict
   };
 }
 
-function replicas(nodes: readonly NodeView<GfsTypes>[], violation: string): Picture {
+function replicas(nodes: readonly NodeView<GfsTypes>[], violation: DetailedViolation | undefined): Picture {
   const leases = nodes.flatMap(({ sent }) =>
     sent.flatMap(({ to, at, message }) => ('secondaries' in message ? { to, at, ...message } : [])),
   );
   const now = nowIn(nodes);
   const acknowledged = nodes.flatMap(({ outputs }) => outputs.flatMap(({ value }) => ('offset' in value ? value : [])));
   const length = Math.max(1, ...nodes.map(({ status }) => status?.records.length ?? 0));
-  const named = Number(
-    /at offset (\d+)/.exec(violation)?.[1] ??
-      acknowledged.find(({ id }) => violation.includes(showRecord(id)))?.offset ??
-      Infinity,
-  );
+  const { id, offset } = recordIn(violation);
+  const named = offset ?? acknowledged.find((it) => it.id === id)?.offset ?? Infinity;
   const first = Math.min(named, Math.max(0, length - OFFSETS));
   const rows = nodes.map(({ node, status, options, isUp, received, boot }): PictureRow => {
     if (status === null) return { node, summary: '', boxes: [] };
@@ -196,11 +194,17 @@ function showEntries(records: readonly FileRecord[], isNamed: (entry: Entry) => 
     : `${entries.length} entries`;
 }
 
-function layers(nodes: readonly NodeView<TabletTypes>[], violation: string): Picture {
-  const isInNamedRow = ({ row }: Entry) =>
-    violation.includes(`\`get ${showName(row)} `) || violation.includes(showRow(row));
+/** The kinds of violation of parts C and D have the row in their details, or an operation on it. */
+function rowIn(violation: DetailedViolation | undefined): unknown {
+  const operation = conflictingOperations.detailsOf(violation)?.second.input ?? violation?.details.operation;
+  return Object(operation ?? violation?.details).row;
+}
+
+function layers(nodes: readonly NodeView<TabletTypes>[], violation: DetailedViolation | undefined): Picture {
+  const namedRow = rowIn(violation);
+  const isInNamedRow = ({ row }: Entry) => row === namedRow;
   const matters = ({ name, records }: Files[number]) =>
-    Number(mentions(violation, name) || records.some((it) => 'row' in it && isInNamedRow(it)));
+    Number(involves(violation, name) || records.some((it) => 'row' in it && isInNamedRow(it)));
   const files = filesIn(nodes);
   const manifests = files.flatMap(({ records }) => records.findLast((it): it is Manifest => 'redo' in it) ?? []);
   const hasEntries = files.filter(({ records }) => records.some((it) => 'row' in it));
@@ -240,7 +244,7 @@ function layers(nodes: readonly NodeView<TabletTypes>[], violation: string): Pic
   };
 }
 
-export const picture: DrawPicture = (nodes, violation) => {
+export const picture: DrawPicture = (nodes, _sentence, violation) => {
   const has = (role: string) => nodes.some((it) => it.role === role);
   if (has('worker')) return (nodes.some(({ options }) => options.isModel) ? sequence : timeline)(nodes, violation);
   if (has('chunkserver')) return replicas(nodes, violation);

@@ -1,15 +1,15 @@
 /** Lab 09's public tests: for each part, short scenarios, a model check and a storm. */
-import { type Json, script, type Test, times, typed, unscored } from '#course';
+import { filters, type Json, script, type Test, times, typed, unscored } from '#course';
 import * as lab from './index.ts';
 import { backups } from './scenarios/backups.ts';
 
-const { ask, crash, expect, assume, output, restart, wait } = script;
-const { PERIOD, append, appends, compact, get, put, reads, reboot, remove, split, partA, partB, partC, partD } = lab;
+const { ask, assume, crash, end, expect, may, output, reboot, restart, wait } = script;
+const { PERIOD, append, appends, compact, get, put, reads, remove, split, partA, partB, partC, partD } = lab;
 
 export const words: lab.Job = { kind: 'word-count', splits: ['to be or', 'not to be', 'that is it'] };
 const index: lab.Job = { kind: 'inverted-index', splits: times(8, (i) => `page ${i} of many`) };
 const finishes = (periods: number) =>
-  expect(output('co', { type: 'finished' }), periods * PERIOD, `The job did not finish within ${periods} periods.`);
+  expect(output('co', { type: 'finished' }), periods * PERIOD, lab.finishesLate({ periods }));
 
 const mapReduce = [
   partA.scenario({
@@ -35,7 +35,7 @@ const mapReduce = [
       ownRule: lab.jobFinishes,
       properties: [...lab.jobSafety.map(unscored), lab.jobFinishes],
       world: lab.calmJob(words, lab.jobOptions(words, 3, { reduces: 3 }), () => 3 * PERIOD),
-      script: [script.may(output('w1', { type: phase }), 15 * PERIOD), wait(1.5 * PERIOD), crash('w1')],
+      script: [may(output('w1', { type: phase }), 15 * PERIOD), wait(1.5 * PERIOD), crash('w1')],
     }),
   ),
   partA.scenario({
@@ -48,7 +48,7 @@ const mapReduce = [
       lab.jobOptions(words, 3),
       (worker, { phase }) => (worker !== 'w1' && phase === 'map' ? 15 : 2) * PERIOD,
     ),
-    script: [script.may(output('w1', { type: 'map' }), 9 * PERIOD), wait(4.5 * PERIOD), crash('w1')],
+    script: [may(output('w1', { type: 'map' }), 9 * PERIOD), wait(4.5 * PERIOD), crash('w1')],
   }),
   partA.scenario({
     id: 'output-lost',
@@ -56,7 +56,7 @@ const mapReduce = [
     ownRule: lab.jobFinishes,
     properties: [...lab.jobSafety, lab.jobFinishes],
     world: lab.calmJob(words, lab.jobOptions(words, 2), () => 3 * PERIOD),
-    script: [script.may(output('w1', { type: 'map' }), 9 * PERIOD), wait(4.5 * PERIOD), crash('w1')],
+    script: [may(output('w1', { type: 'map' }), 9 * PERIOD), wait(4.5 * PERIOD), crash('w1')],
   }),
   ...(['map', 'reduce'] as const).map((slow) =>
     partA.scenario({
@@ -79,12 +79,12 @@ const mapReduce = [
     properties: lab.jobSafety.map(unscored),
     bounds: { states: 150_000 },
   }),
-  lab.jobStorm('jobs', 'small', 40),
+  lab.jobStorm({ id: 'jobs', focus: 'small', seeds: 40 }),
   backups,
 ];
 
 /** Only the primary sends this, so the crash finds it whichever replica it is. */
-const acknowledgesFirst = (message: Json) => lab.sends('appended')(message) && Object(message).id === 'a';
+const acknowledgesFirst = (message: Json) => lab.isOfType('appended')(message) && Object(message).id === 'a';
 
 /** Only two chunkservers are up, and they have the same records. */
 const survivorsAgree = typed<lab.GfsTypes>().endsWhen({
@@ -101,12 +101,12 @@ const gfs = [
     title: 'the second write to each secondary is lost, and later the chunk is read',
     ownRule: lab.clientsAnswered,
     properties: [unscored(lab.onePrimary), lab.appendsReplicated, unscored(lab.noStaleReplica), lab.readsComplete],
-    world: lab.calmChunk(lab.gfsOptions(3, 3), 150, [{ type: 'write', nth: 2, then: { kind: 'drop' } }]),
+    world: lab.calmChunk(lab.gfsOptions(3, 3), 150, [filters.drop({ type: 'write', nth: 2 })]),
     script: [
-      ...appends('c1', 'a', 30),
-      ...appends('c1', 'b', 50),
-      ...['r1', 'r2', 'r3'].flatMap((id) => reads('c1', id, 20)),
-      { kind: 'end' },
+      appends('c1', 'a', 30),
+      appends('c1', 'b', 50),
+      ['r1', 'r2', 'r3'].map((id) => reads('c1', id, 20)),
+      end(),
     ],
   }),
   partB.scenario({
@@ -119,36 +119,32 @@ const gfs = [
       wait(15 * PERIOD),
       ask('c1', append('a')),
       assume(output('c1', { type: 'appended', id: 'a' }), 15 * PERIOD, 'c1 did not answer its first append in time.'),
-      ...times(30, (i) => [...appends('c1', `b${i}`, 0.9), wait(0.6 * PERIOD)]).flat(),
-      { kind: 'end' },
+      times(30, (i) => [appends('c1', `b${i}`, 0.9), wait(0.6 * PERIOD)]),
+      end(),
     ],
   }),
-  lab.chunkScenario(
-    'primary-dies',
-    'the primary dies after the first append',
-    // s3 misses the first append, so it can stand in only with a copy.
-    [crash('s3'), ...appends('c1', 'a'), restart('s3'), ...appends('c2', 'b')],
-    {
-      faults: ['s1', 's2'].map((node) => ({
-        kind: 'crash',
-        node,
-        at: 1,
-        afterSend: acknowledgesFirst,
-        waitMs: 1000 * PERIOD,
-      })),
-    },
-  ),
-  lab.chunkScenario('master-restarts', 'the master restarts between two appends', [
-    ...appends('c1', 'a'),
-    ...reboot('m'),
-    wait(8 * PERIOD),
-    ...appends('c2', 'b'),
-  ]),
-  lab.chunkScenario('replicas-restart', 'both replicas restart between two appends', [
-    ...appends('c1', 'a'),
-    ...reboot('s1', 's2'),
-    ...appends('c2', 'b'),
-  ]),
+  lab.chunkScenario({
+    id: 'primary-dies',
+    title: 'the primary dies after the first append',
+    faults: ['s1', 's2'].map((node) => ({
+      kind: 'crash',
+      node,
+      at: 1,
+      afterSend: acknowledgesFirst,
+      waitMs: 1000 * PERIOD,
+    })),
+    script: [crash('s3'), appends('c1', 'a'), restart('s3'), appends('c2', 'b')],
+  }),
+  lab.chunkScenario({
+    id: 'master-restarts',
+    title: 'the master restarts between two appends',
+    script: [appends('c1', 'a'), reboot('m'), wait(8 * PERIOD), appends('c2', 'b')],
+  }),
+  lab.chunkScenario({
+    id: 'replicas-restart',
+    title: 'both replicas restart between two appends',
+    script: [appends('c1', 'a'), reboot('s1', 's2'), appends('c2', 'b')],
+  }),
   partB.scenario({
     id: 'stale-replica',
     title: 'each replica in turn misses an append and returns',
@@ -156,15 +152,15 @@ const gfs = [
     properties: [...lab.gfsSafety, lab.reReplicated],
     world: lab.calmChunk(lab.gfsOptions(3, 2), 200),
     script: [
-      ...appends('c1', 'a', 30),
-      ...['s1', 's2'].flatMap((node) => [
+      appends('c1', 'a', 30),
+      ['s1', 's2'].map((node) => [
         crash(node),
-        ...appends('c1', `without ${node}`, 50),
+        appends('c1', `without ${node}`, 50),
         restart(node),
         wait(2 * PERIOD),
-        ...reads('c1', `with ${node}`, 20),
+        reads('c1', `with ${node}`, 20),
       ]),
-      { kind: 'end' },
+      end(),
     ],
   }),
   partB.scenario({
@@ -173,7 +169,7 @@ const gfs = [
     ownRule: lab.reReplicated,
     properties: [...lab.gfsSafety.map(unscored), lab.reReplicated],
     world: { plan: { ...lab.calmChunk(lab.gfsOptions(3, 2), 115).plan, endsWhen: survivorsAgree } },
-    script: [...appends('c1', 'a', 30), crash('s2')],
+    script: [appends('c1', 'a', 30), crash('s2')],
   }),
   lab.chunkserversOfB.scenario({
     id: 'version-during-lease',
@@ -190,7 +186,7 @@ const gfs = [
     properties: [unscored(lab.appendsReplicated)],
     bounds: { states: 150_000 },
   }),
-  lab.gfsStorm('leases', 'leases', 30),
+  lab.gfsStorm({ id: 'leases', focus: 'leases', seeds: 30 }),
 ];
 
 export const fill = (count: number) => times(count, (i) => put(`row${i % 5}`, `c${i % 3}`));
@@ -245,12 +241,11 @@ const bigtable = [
     ]),
     script: [],
   }),
-  lab.tabletScenario('server-dies', 'the server dies after one put', [
-    put('a', 'x'),
-    crash('t1'),
-    get('a'),
-    put('a', 'y'),
-  ]),
+  lab.tabletScenario({
+    id: 'server-dies',
+    title: 'the server dies after one put',
+    script: [put('a', 'x'), crash('t1'), get('a'), put('a', 'y')],
+  }),
   partC.scenario({
     id: 'first-recovery',
     title: 'after many writes, each server in turn crashes',
@@ -277,7 +272,7 @@ const bigtable = [
     properties: [lab.writesLogged, lab.rowsLinearizable].map(unscored),
     bounds: { states: 150_000 },
   }),
-  lab.tabletStorm('takeovers', 'takeovers', 30),
+  lab.tabletStorm({ id: 'takeovers', focus: 'takeovers', seeds: 30 }),
 
   partD.scenario({
     id: 'first-split',
@@ -295,20 +290,16 @@ const bigtable = [
     ]),
     script: [],
   }),
-  lab.tabletScenario('empty-split', 'a tablet without rows splits, and both halves are read', [
-    split,
-    get('z'),
-    get('a'),
-  ]),
-  lab.tabletScenario('halves-restart', 'both servers restart after a split', [
-    put('a', 'x'),
-    put('z', 'x'),
-    split,
-    put('z', 'y'),
-    ...reboot('t1', 't2'),
-    get('a'),
-    get('z'),
-  ]),
+  lab.tabletScenario({
+    id: 'empty-split',
+    title: 'a tablet without rows splits, and both halves are read',
+    script: [split, get('z'), get('a')],
+  }),
+  lab.tabletScenario({
+    id: 'halves-restart',
+    title: 'both servers restart after a split',
+    script: [put('a', 'x'), put('z', 'x'), split, put('z', 'y'), reboot('t1', 't2'), get('a'), get('z')],
+  }),
   partD.modelCheck({
     id: 'write-during-split',
     title: 'a write overlaps a split: every schedule',
@@ -316,7 +307,7 @@ const bigtable = [
     properties: [unscored(lab.splitLinearizable)],
     bounds: { states: 150_000 },
   }),
-  lab.tabletStorm('splits', 'splits', 20),
+  lab.tabletStorm({ id: 'splits', focus: 'splits', seeds: 20 }),
 ];
 
 export const publicTests: readonly Test[] = [...mapReduce, ...gfs, ...bigtable];

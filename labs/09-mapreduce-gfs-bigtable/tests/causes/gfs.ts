@@ -1,22 +1,11 @@
 /** What a failing run of part B shows about its cause. */
-import type { FailingRun, NodeId, RanHandler } from '#course';
+import { type FailingRun, type NodeId, outputs, type RanHandler, received, sent } from '#course';
 import type { GfsMessage, GfsOptions, Of, Replica } from '../../messages.ts';
 import type { Acknowledged, GfsTypes } from '../protocol.ts';
 import { showRecord } from '../rules/names.ts';
-import {
-  bootUntil,
-  crashesOf,
-  currentBoot,
-  lately,
-  outputs,
-  received,
-  repetition,
-  senderOf,
-  sent,
-  silentNode,
-} from './run.ts';
+import { currentBoot, lately, repetition, silentNode } from './run.ts';
 
-type Run = FailingRun<GfsTypes>;
+export type Run = FailingRun<GfsTypes>;
 type Handler = RanHandler<GfsTypes>;
 
 const optionsOf = ({ nodes }: Run) => nodes.find(({ role }) => role === 'chunkserver')?.options as GfsOptions;
@@ -46,7 +35,7 @@ function unconfirmed(run: Run, node: NodeId, record: Acknowledged): string | und
   const { id, version, offset } = record;
   const name = showRecord(id);
   const isOwn = (it: { version: number; offset: number }) => it.version === version && it.offset === offset;
-  const answer = sent(run.handlers, 'appended').find((it) => it.id === id && isOwn(it))?.by;
+  const answer = sent(run.handlers, 'appended').find((it) => it.message.id === id && isOwn(it.message))?.by;
   if (answer === undefined) return `No primary sent the version and offset that the client gives for ${name}.`;
   const acknowledges = `${answer.node} acknowledges ${name} in #${answer.n}`;
   if (answer.node === node) return `${acknowledges}, but does not have it at that offset itself.`;
@@ -54,7 +43,7 @@ function unconfirmed(run: Run, node: NodeId, record: Acknowledged): string | und
     (it) => it.node === node && isWriteOf(record, it.message) && confirms(it),
   );
   if (write !== undefined) {
-    const then = write.event.cut
+    const then = write.isCutShort
       ? 'crashes in that handler, and restarts without it'
       : `does not put it at offset ${offset}`;
     return `${node} confirms the write of ${name} in #${write.n}, but ${then}.`;
@@ -64,7 +53,7 @@ function unconfirmed(run: Run, node: NodeId, record: Acknowledged): string | und
   );
   const other = confirmations.find(({ from }) => from === node);
   if (other !== undefined) {
-    const confirmed = senderOf(run, other)?.message;
+    const confirmed = run.senderOf(other)?.message;
     if (confirmed?.type !== 'write' || confirmed.record.id === id) return undefined;
     return `${acknowledges}, but ${node}'s confirmation (#${other.n}) is for ${showRecord(confirmed.record.id)}.`;
   }
@@ -78,10 +67,9 @@ function whyMissing(run: Run, node: NodeId, record: Acknowledged, until: number)
   const { id, version, offset } = record;
   const name = showRecord(id);
   const has = (replica: Replica | null) => replica?.records[offset]?.id === id;
-  const own = run.handlers.filter((it) => it.node === node && it.n <= until);
+  const own = run.handlersOf(node).filter(({ n }) => n <= until);
   const loss = own.findLast(({ before, after }) => has(before) && !has(after));
-  if (loss?.event.cause.kind === 'start')
-    return `${node} had ${name} before its crash, but not after its restart in #${loss.n}.`;
+  if (loss?.isBoot) return `${node} had ${name} before its crash, but not after its restart in #${loss.n}.`;
   if (loss?.message?.type === 'copy' && loss.message.version <= versionOf(loss.before))
     return (
       `${node} loses ${name} in #${loss.n}: it accepts a copy of version ${loss.message.version}, ` +
@@ -96,8 +84,8 @@ function whyMissing(run: Run, node: NodeId, record: Acknowledged, until: number)
   }
   if (loss !== undefined && loss.message?.type !== 'copy') return `${node} had ${name}, and drops it in #${loss.n}.`;
 
-  const leases = sent(run.handlers, 'lease').filter((it) => it.version === version);
-  const isMember = leases.length > 0 && leases.every((it) => [it.receiver, ...it.secondaries].includes(node));
+  const leases = sent(run.handlers, 'lease').filter((it) => it.message.version === version);
+  const isMember = leases.length > 0 && leases.every((it) => [it.to, ...it.message.secondaries].includes(node));
   const oldWrite = oldWriteConfirmed(run, record);
   if (oldWrite !== undefined) return oldWrite;
   if (isMember && loss === undefined) return unconfirmed(run, node, record);
@@ -113,7 +101,7 @@ function whyMissing(run: Run, node: NodeId, record: Acknowledged, until: number)
       `in which ${name} was acknowledged.`
     );
   }
-  const { message, n, before, event } = upgrade;
+  const { message, n, before, isCutShort } = upgrade;
   const leftOut =
     current === version && !isMember
       ? `${node} gets version ${version} in #${n}, but a lease for that version does not name it. ` +
@@ -128,10 +116,10 @@ function whyMissing(run: Run, node: NodeId, record: Acknowledged, until: number)
     );
   }
   if (has(message)) {
-    const then = event.cut ? 'crashes in that handler, and restarts with' : 'takes';
+    const then = isCutShort ? 'crashes in that handler, and restarts with' : 'takes';
     return `The copy that ${node} gets in #${n} has ${name}, but ${node} ${then} the new version without that record.`;
   }
-  const source = senderOf(run, upgrade);
+  const source = run.senderOf(upgrade);
   if (!source?.after) return undefined;
   const copies = `${source.node} sends ${node} a copy of version ${current} in #${source.n}`;
   if (has(source.after)) return `${copies}, but leaves out ${name}.`;
@@ -149,24 +137,19 @@ function whyMissing(run: Run, node: NodeId, record: Acknowledged, until: number)
 function namedWithoutCopy(run: Run, node: NodeId): string | undefined {
   const { second } = run;
   if (second === undefined || sent([second], 'locations').length === 0) return undefined;
-  const heartbeat = received(bootUntil(run, second), 'heartbeat').findLast(({ from }) => from === node);
+  const heartbeat = received(run.bootUpTo(second), 'heartbeat').findLast(({ from }) => from === node);
   if (heartbeat?.message.version !== 0) return undefined;
   return `The master names ${node}, although its last heartbeat from ${node} (#${heartbeat.n}) reports version 0.`;
 }
 
-/** For a violation whose first chunkserver lacks the record that its first fact acknowledges. */
-export function missingRecord(run: Run): string | undefined {
-  const record = run.first && outputs([run.first], 'appended')[0];
-  const node = run.because.split(/\W/).find((word) => optionsOf(run).chunkservers.includes(word));
-  return record && node && (whyMissing(run, node, record, Infinity) ?? namedWithoutCopy(run, node));
-}
+export const missingRecord = (run: Run, { node, record }: { node: NodeId; record: Acknowledged }): string | undefined =>
+  whyMissing(run, node, record, Infinity) ?? namedWithoutCopy(run, node);
 
-export function smallLease(run: Run): string | undefined {
-  const record = run.second && outputs([run.second], 'appended')[0];
-  const leases = sent(run.handlers, 'lease').filter(({ version }) => version === record?.version);
-  if (leases.length === 0) return `The master has granted no lease for version ${record?.version}.`;
-  const named = leases.map(({ receiver, secondaries, by }) => ({
-    nodes: [...new Set([receiver, ...secondaries])],
+export function smallLease(run: Run, { record: { version } }: { record: Acknowledged }): string | undefined {
+  const leases = sent(run.handlers, 'lease').filter(({ message }) => message.version === version);
+  if (leases.length === 0) return `The master has granted no lease for version ${version}.`;
+  const named = leases.map(({ to, by, message }) => ({
+    nodes: [...new Set([to, ...message.secondaries])],
     by,
   }));
   const small = named.find(({ nodes }) => nodes.length < optionsOf(run).replicas.length);
@@ -178,7 +161,7 @@ export function smallLease(run: Run): string | undefined {
 function masterWait(run: Run) {
   const { first, second } = run as Run & { first: Handler; second: Handler };
   const hasRestarted = first.boot !== second.boot;
-  const start = hasRestarted ? (bootUntil(run, second)[0] as Handler) : first;
+  const start = hasRestarted ? (run.bootUpTo(second)[0] as Handler) : first;
   const what = hasRestarted ? 'its restart' : 'it last sent the old one,';
   const ms = msBetween(start, second);
   return { ms, hasRestarted, sentence: `The master grants the new lease ${ms} ms after ${what} in #${start.n}.` };
@@ -202,9 +185,9 @@ export function earlyGrant(run: Run): string {
 export function latePrimary(run: Run): string | undefined {
   const { second, events } = run;
   if (second === undefined) return undefined;
-  const version = sent([second], 'write').at(-1)?.version;
-  const arrival = received(bootUntil(run, second), 'lease').findLast(({ message }) => message.version === version);
-  const grant = senderOf(run, arrival);
+  const version = sent([second], 'write').at(-1)?.message.version;
+  const arrival = received(run.bootUpTo(second), 'lease').findLast(({ message }) => message.version === version);
+  const grant = run.senderOf(arrival);
   if (!arrival || !grant) return undefined;
   const gets = `${second.node} gets its last lease in #${arrival.n}`;
   const { lease, drift } = optionsOf(run);
@@ -219,7 +202,7 @@ export function latePrimary(run: Run): string | undefined {
 
 export function leaseOfOtherVersion(run: Run): string | undefined {
   const { second } = run;
-  const lease = second && received(bootUntil(run, second), 'lease').at(-1);
+  const lease = second && received(run.bootUpTo(second), 'lease').at(-1);
   if (!second || lease?.message.version === versionOf(second.after)) return undefined;
   if (lease === undefined)
     return `${second.node} has received no lease since it ${second.boot > 1 ? 'restarted' : 'started'}.`;
@@ -229,34 +212,34 @@ export function leaseOfOtherVersion(run: Run): string | undefined {
   );
 }
 
-export function wrongRead(run: Run): string | undefined {
-  const { first, second, because } = run;
-  const own = second ? bootUntil(run, second) : [];
+/** The handler that gets the data for the read. Undefined unless it is certain which data the client has used. */
+const dataUsedIn = ({ second }: Run) => second && received([second], 'data')[0];
+
+export function repeatedInRead(run: Run, { id }: { id: string }): string | undefined {
+  const data = dataUsedIn(run);
+  if (data === undefined || data.message.records.filter((it) => it?.id === id).length < 2) return undefined;
+  return (
+    `The data that ${data.node} gets in #${data.n} has that record more than once, as is normal after a retry. ` +
+    'The reader must return each id only once.'
+  );
+}
+
+export function missedInRead(run: Run, { id }: { id: string }): string | undefined {
+  const data = dataUsedIn(run);
+  const own = data ? run.bootUpTo(data) : [];
   const request = own.findLast((it) => it.request !== undefined);
-  const data = received(own, 'data').at(-1);
-  // Only then is it certain which data the client has used.
-  if (!first || !request || !data || data !== second) return undefined;
+  if (!data || !request) return undefined;
   const { node, n, from } = data;
   const { records } = data.message;
-  if (because.endsWith('twice.')) {
-    const copies = records.filter((it) => it !== null && because.endsWith(`${showRecord(it.id)} twice.`));
-    if (copies.length < 2) return undefined;
-    return (
-      `The data that ${node} gets in #${n} has that record more than once, as is normal after a retry. ` +
-      'The reader must return each id only once.'
-    );
-  }
-  const [record] = outputs([first], 'appended');
-  if (record === undefined) return undefined;
-  const name = showRecord(record.id);
-  const place = records.findIndex((it) => it?.id === record.id);
-  if (place >= 0) {
-    const returned = outputs(own, 'records').at(-1)?.records ?? [];
+  const name = showRecord(id);
+  const offset = records.findIndex((it) => it?.id === id);
+  if (offset >= 0) {
+    const returned = outputs(own, 'records').at(-1)?.value.records ?? [];
     const padding = records.indexOf(null);
     const stops =
-      padding >= 0 && padding < place && returned.every((it) => records.findIndex((r) => r?.id === it.id) < padding);
+      padding >= 0 && padding < offset && returned.every((it) => records.findIndex((r) => r?.id === it.id) < padding);
     const texts = returned.map((it) => it.data);
-    const hasTwin = texts.includes(records[place]?.data ?? '') && new Set(texts).size === texts.length;
+    const hasTwin = texts.includes(records[offset]?.data ?? '') && new Set(texts).size === texts.length;
     const notes = [stops && 'comes after padding', hasTwin && 'has the same data as one that is returned'];
     const note = notes.filter(Boolean).join(', and ');
     return (
@@ -264,13 +247,13 @@ export function wrongRead(run: Run): string | undefined {
       (note && ` That record ${note}.`)
     );
   }
-  const asked = senderOf(run, senderOf(run, data));
+  const asked = run.senderOf(run.senderOf(data));
   if (asked?.node === node && asked.n < request.n)
     return (
       `The data that ${node} gets in #${n} answers the \`read\` that it sent in #${asked.n}, ` +
       'before this read began.'
     );
-  const isFresh = (it: Handler) => (senderOf(run, it)?.n ?? 0) > request.n;
+  const isFresh = (it: Handler) => (run.senderOf(it)?.n ?? 0) > request.n;
   if (!received(own, 'locations').some((it) => isFresh(it) && it.message.replicas.includes(from)))
     return (
       `${node} reads from ${from} (#${asked?.node === node ? asked.n : n}), ` +
@@ -302,14 +285,14 @@ function stalledRepair(run: Run, late: readonly Handler[]): string | undefined {
     const order = sent(late, type).at(-1);
     if (order === undefined) continue;
     const needed =
-      order.type === 'locations'
-        ? [order.primary]
-        : [order.receiver, ...(order.type === 'clone' ? [order.to] : order.secondaries)];
+      order.message.type === 'locations'
+        ? [order.message.primary]
+        : [order.to, ...(order.message.type === 'clone' ? [order.message.to] : order.message.secondaries)];
     const dead = needed.find((it) => down.includes(it));
     if (dead !== undefined)
       return (
         `The master's last \`${type}\` (#${order.by.n}) still counts on ${dead}, ` +
-        `which has been down since #${crashesOf(run, dead).at(-1)}.`
+        `which has been down since #${run.crashesOf(dead).at(-1)}.`
       );
   }
   const finalVersion = (node: NodeId) => versionOf(run.nodes.find((it) => it.node === node)?.status ?? null);
@@ -333,8 +316,8 @@ function idleMaster(run: Run, late: readonly Handler[], omission: string): strin
     const start = first.boot > 1 ? `its restart in #${own[0]?.n}` : 'it started';
     return `${finding} It has sent no \`newVersion\`, \`clone\` or \`lease\` since ${start}.`;
   }
-  const target = order.type === 'clone' ? `, for a copy on ${order.to}` : '';
-  return `${finding} Its last order is the \`${order.type}\` to ${order.receiver} in #${order.by.n}${target}.`;
+  const target = order.message.type === 'clone' ? `, for a copy on ${order.message.to}` : '';
+  return `${finding} Its last order is the \`${order.message.type}\` to ${order.to} in #${order.by.n}${target}.`;
 }
 
 export function missingReplica(run: Run): string | undefined {
@@ -346,7 +329,7 @@ export function missingReplica(run: Run): string | undefined {
 /** Follows a request from the client to the master and the replicas, as far as it gets. */
 export function stalledRequest(run: Run): string | undefined {
   const client = run.wait?.nodes[0];
-  const own = run.handlers.filter(({ node }) => node === client);
+  const own = run.handlersOf(client);
   const asked = own.findLast((it) => it.request !== undefined);
   if (asked?.request === undefined || asked.request.type === 'send') return undefined;
   const { type, id } = asked.request;
@@ -360,15 +343,15 @@ export function stalledRequest(run: Run): string | undefined {
   if (!late.includes(last))
     return `${client} sends nothing after #${last.n}. A client that gets no answer must try again.`;
   const attempt = sent(sends, type).findLast(({ by }) => late.includes(by));
-  const isDown = run.nodes.some(({ node, isUp }) => node === attempt?.receiver && !isUp);
-  const hasLease = sent(late, 'lease').some(({ receiver }) => receiver === attempt?.receiver);
+  const isDown = run.nodes.some(({ node, isUp }) => node === attempt?.to && !isUp);
+  const hasLease = sent(late, 'lease').some(({ to }) => to === attempt?.to);
   if (
     attempt &&
     (isDown || (type === 'append' && !hasLease)) &&
     !sent(sends, 'locate').some(({ by }) => late.includes(by))
   )
     return (
-      `In #${attempt.by.n}, ${client} still sends its request to ${attempt.receiver}, ` +
+      `In #${attempt.by.n}, ${client} still sends its request to ${attempt.to}, ` +
       `which ${isDown ? 'is down' : 'has no lease'}, instead of asking the master again.`
     );
   const repair = stalledRepair(run, late);
@@ -376,15 +359,15 @@ export function stalledRequest(run: Run): string | undefined {
   if (type === 'append' && sent(late, 'lease').length === 0) return idleMaster(run, late, 'grants no lease');
   if (sent(late, 'lease', 'locations').length === 0 && received(late, 'locate').length > 0)
     return idleMaster(run, late, 'does not answer `locate`');
-  const step = ignored(late, 'locate', 'locations') ?? ignored(late, 'locations', type);
-  if (type === 'read') return step ?? ignored(late, 'read', 'data');
-  if (step === undefined && attempt && !hasLease)
+  const unanswered = ignored(late, 'locate', 'locations') ?? ignored(late, 'locations', type);
+  if (type === 'read') return unanswered ?? ignored(late, 'read', 'data');
+  if (unanswered === undefined && attempt && !hasLease)
     return (
-      `${client} sends its record to ${attempt.receiver} (#${attempt.by.n}), ` +
+      `${client} sends its record to ${attempt.to} (#${attempt.by.n}), ` +
       'but the master grants the lease to another server.'
     );
   return (
-    step ??
+    unanswered ??
     ignored(late, 'append', 'write') ??
     ignored(late, 'write', 'written') ??
     ignored(late, 'written', 'appended')
@@ -396,9 +379,9 @@ export function interruptedLease(run: Run): string | undefined {
   const asked = run.handlers.findLast((it) => it.request !== undefined);
   const grant = sent(run.handlers, 'lease').findLast(({ by }) => by.n < (asked?.n ?? 0));
   if (!asked || !grant) return undefined;
-  const change = sent(run.handlers, 'newVersion').find(({ version }) => version > grant.version);
+  const change = sent(run.handlers, 'newVersion').find(({ message }) => message.version > grant.message.version);
   if (change !== undefined)
-    return `The master announces version ${change.version} in #${change.by.n}, although nothing has failed.`;
+    return `The master announces version ${change.message.version} in #${change.by.n}, although nothing has failed.`;
   const ms = msBetween(grant.by, asked);
   if (ms < lease * (1 - drift) - period) return undefined;
   return `When the append begins, the master has not extended the lease for ${ms} ms, since #${grant.by.n}.`;

@@ -1,23 +1,25 @@
 /** What a failing run of part A shows about its cause. */
-import { type FailingRun, mentions, type NodeId, type RanHandler, showName, showValue, times } from '#course';
+import {
+  type FailingRun,
+  type NodeId,
+  outputs,
+  type RanHandler,
+  received,
+  sent,
+  showName,
+  showValue,
+  times,
+} from '#course';
 import type { Pair, Task } from '../../messages.ts';
 import type { JobTypes } from '../protocol.ts';
-import {
-  answeredCall,
-  bootUntil,
-  crashesOf,
-  currentBoot,
-  lately,
-  outputs,
-  received,
-  repetition,
-  senderOf,
-  sent,
-  silentNode,
-} from './run.ts';
+import { answeredCall, currentBoot, lately, repetition, silentNode } from './run.ts';
 
 type Run = FailingRun<JobTypes>;
-type Handlers = readonly RanHandler<JobTypes>[];
+type Handler = RanHandler<JobTypes>;
+type Handlers = readonly Handler[];
+
+/** The output file that a violation is about. */
+type OfFile = { readonly file: string };
 
 const optionsOf = ({ nodes }: Run) => nodes.find(({ role }) => role === 'worker')?.options as JobTypes['options'];
 const nameOf = ({ phase, index }: Task) => `${phase} task ${index}`;
@@ -25,9 +27,8 @@ const isSame = (a: Task | null, b: Task) => a?.phase === b.phase && a.index === 
 const taskOf = ({ type, index }: { type: Task['phase']; index: number }): Task => ({ phase: type, index });
 const fileOf = (run: Run, index: number) => `${optionsOf(run).output}/${index}`;
 
-/** The reduce task whose output file the violation names. */
-const namedTask = (run: Run): number =>
-  times(optionsOf(run).reduces, (index) => fileOf(run, index)).findIndex((file) => mentions(run.because, file));
+const reduceTaskFor = (run: Run, file: string): number =>
+  times(optionsOf(run).reduces, (index) => fileOf(run, index)).indexOf(file);
 
 const mapResults = (handlers: Handlers) =>
   handlers.flatMap((by) => (by.request?.type === 'mapped' ? { ...by.request, by } : []));
@@ -35,14 +36,22 @@ const mapResults = (handlers: Handlers) =>
 /** Whether the worker has run this map task in its current boot, or says that it has the output. */
 function hasOutput(run: Run, node: NodeId, map: number): boolean {
   const own = currentBoot(run, node);
-  return mapResults(own).some((it) => it.index === map) || sent(own, 'heartbeat').some((it) => it.maps.includes(map));
+  return (
+    mapResults(own).some((it) => it.index === map) || sent(own, 'heartbeat').some((it) => it.message.maps.includes(map))
+  );
 }
 
 /** The last result of `reduce` that a worker had when it sent this call to the file system. */
-function executionBehind(run: Run, call: RanHandler<JobTypes> | undefined) {
-  const caller = senderOf(run, call);
-  const by = caller && bootUntil(run, caller).findLast(({ request }) => request?.type === 'reduced');
+function executionBehind(run: Run, call: Handler | undefined) {
+  const caller = run.senderOf(call);
+  const by = caller && run.bootUpTo(caller).findLast(({ request }) => request?.type === 'reduced');
   return by?.request?.type === 'reduced' ? { ...by.request, by } : undefined;
+}
+
+export function removedFile({ second }: Run): string | undefined {
+  if (second?.message === undefined) return undefined;
+  const call = `${second.from}'s \`${second.message.type}\` in #${second.n}`;
+  return `${call} takes it away. There is no need for that: a rename replaces its target in one step.`;
 }
 
 export function partialFile(run: Run): string | undefined {
@@ -51,15 +60,16 @@ export function partialFile(run: Run): string | undefined {
   const { type, file } = second.message;
   const name = showName(file);
   const call = `${second.from}'s \`${type}\` in #${second.n}`;
-  if (run.because.includes('is now gone'))
-    return `${call} takes it away. There is no need for that: a rename replaces its target in one step.`;
   if (type !== 'rename') return `${call} goes straight to ${name}. Write a temporary file, and rename it.`;
   const earlier = handlers.filter(({ n }) => n < second.n);
-  const emptied = outputs(earlier, 'renamed', 'removed').findLast((it) => it.file === file)?.by.n ?? 0;
+  const emptied = outputs(earlier, 'renamed', 'removed').findLast((it) => it.value.file === file)?.by.n ?? 0;
   const writes = received(earlier, 'append', 'create').filter(({ n, message }) => message.file === file && n > emptied);
-  const refusal = sent<JobTypes, 'reply'>(writes, 'reply').find(({ error }) => error !== null);
+  const refusal = sent<JobTypes, 'reply'>(writes, 'reply').find(({ message }) => message.error !== null);
   if (refusal !== undefined)
-    return `The file system refuses a block with \`${refusal.error}\` in #${refusal.by.n}, yet ${name} is renamed.`;
+    return (
+      `The file system refuses a block with \`${refusal.message.error}\` in #${refusal.by.n}, ` +
+      `yet ${name} is renamed.`
+    );
   const last = writes.at(-1);
   const result = executionBehind(run, last);
   if (last === undefined || result === undefined) return undefined;
@@ -78,13 +88,16 @@ export function partialFile(run: Run): string | undefined {
 /** The same for any order of the items. */
 const canonical = (items: readonly unknown[]): string => `${items.map((it) => JSON.stringify(it)).sort()}`;
 
-export function wrongInput(run: Run): string | undefined {
+export function wrongInput(run: Run, { file }: OfFile): string | undefined {
   const result = executionBehind(run, run.second);
-  if (result?.index !== namedTask(run)) return undefined;
-  const call = outputs(bootUntil(run, result.by), 'reduce').findLast(({ by }) => by !== result.by);
+  if (result?.index !== reduceTaskFor(run, file)) return undefined;
+  const call = outputs(run.bootUpTo(result.by), 'reduce').findLast(({ by }) => by !== result.by);
   if (call === undefined) return undefined;
-  const { index, groups, by } = call;
-  const parts = received(bootUntil(run, by), 'part').map(({ message, from, n }) => ({ ...message, from, n }));
+  const {
+    by,
+    value: { index, groups },
+  } = call;
+  const parts = received(run.bootUpTo(by), 'part').map(({ message, from, n }) => ({ ...message, from, n }));
   const own = parts.filter(({ reduce }) => reduce === index);
   const mapped = mapResults(run.handlers);
   // A worker may combine the values of a key before it sends them.
@@ -131,9 +144,11 @@ export function wrongInput(run: Run): string | undefined {
   );
 }
 
-export function unsortedGroups(run: Run): string | undefined {
+export function unsortedGroups(run: Run, { file }: OfFile): string | undefined {
   const call = outputs(run.handlers, 'reduce').findLast(
-    ({ index, groups }) => index === namedTask(run) && groups.some(({ key }, i) => key < (groups[i - 1]?.key ?? key)),
+    ({ value }) =>
+      value.index === reduceTaskFor(run, file) &&
+      value.groups.some(({ key }, i) => key < (value.groups[i - 1]?.key ?? key)),
   );
   if (call === undefined) return undefined;
   const { node, n } = call.by;
@@ -143,13 +158,13 @@ export function unsortedGroups(run: Run): string | undefined {
   );
 }
 
-export function earlyEnd(run: Run): string | undefined {
+export function earlyEnd(run: Run, { file }: OfFile): string | undefined {
   const { coordinator } = optionsOf(run);
-  const index = namedTask(run);
+  const index = reduceTaskFor(run, file);
   // In a design in which the coordinator renames the files, a report means something else.
   if (sent(run.handlers, 'rename').some(({ by }) => by.node === coordinator)) return undefined;
   const report = received(run.handlers, 'heartbeat').find(({ message }) => message.reduces.includes(index));
-  const by = senderOf(run, report);
+  const by = run.senderOf(report);
   if (by === undefined) return `No heartbeat has told ${coordinator} that reduce task ${index} is committed.`;
   const call = answeredCall(run, by);
   return (
@@ -158,12 +173,10 @@ export function earlyEnd(run: Run): string | undefined {
   );
 }
 
-export function repeatedTask(run: Run): string | undefined {
-  const { first, second, handlers, because } = run;
+export function repeatedTask(run: Run, { task }: { readonly task: Task }): string | undefined {
+  const { first, second, handlers } = run;
   if (first === undefined || second === undefined) return undefined;
-  const orders = received(handlers, 'assign').filter(
-    ({ n, message }) => n <= second.n && mentions(because, nameOf(message.task)),
-  );
+  const orders = received(handlers, 'assign').filter(({ n, message }) => n <= second.n && isSame(message.task, task));
   const one = orders.find(({ node }) => node === first.node);
   const other = orders.findLast(({ node }) => node === second.node);
   if (one === undefined || other === undefined) return undefined;
@@ -171,32 +184,36 @@ export function repeatedTask(run: Run): string | undefined {
   if (one.node === other.node)
     return `${one.node} is assigned the task in #${one.n} and again in #${other.n}, and starts it twice.`;
   return (
-    `The coordinator assigns the task to ${one.node} in #${senderOf(run, one)?.n}, ` +
-    `and also to ${other.node} in #${senderOf(run, other)?.n}.`
+    `The coordinator assigns the task to ${one.node} in #${run.senderOf(one)?.n}, ` +
+    `and also to ${other.node} in #${run.senderOf(other)?.n}.`
   );
 }
 
 const commitOf = (run: Run, index: number) =>
   outputs(run.handlers, 'renamed', 'created', 'appended').find(
-    (it) => ('to' in it ? it.to : it.file) === fileOf(run, index),
+    ({ value }) => ('to' in value ? value.to : value.file) === fileOf(run, index),
   )?.by;
 
 function failedCommit(run: Run): string | undefined {
-  const isMissing = (file: string) => !outputs(run.handlers, 'renamed').some(({ to }) => to === file);
+  const isMissing = (file: string) => !outputs(run.handlers, 'renamed').some(({ value }) => value.to === file);
   const rename = received(run.handlers, 'rename').findLast(({ message }) => isMissing(message.to));
-  const refusal = sent(run.handlers, 'reply').find(({ error, by }) => error === 'too-large' || by === rename);
-  if (!refusal?.error) return undefined;
-  const { by, receiver, file, error } = refusal;
+  const refusal = sent(run.handlers, 'reply').find(({ by, message }) => message.error === 'too-large' || by === rename);
+  if (!refusal?.message.error) return undefined;
+  const {
+    by,
+    to,
+    message: { file, error },
+  } = refusal;
   const isEmpty = error === 'missing' && executionBehind(run, by)?.records.length === 0;
   const hint = isEmpty ? ' Even a task without records must create its file.' : '';
-  return `${receiver}'s \`${by.message?.type}\` of ${showName(file)} fails with \`${error}\` in #${by.n}.${hint}`;
+  return `${to}'s \`${by.message?.type}\` of ${showName(file)} fails with \`${error}\` in #${by.n}.${hint}`;
 }
 
 /** If the worker lists this map task in none of its boots: the first result that a later heartbeat leaves out. */
-function firstUnlisted(run: Run, node: NodeId, map: number): RanHandler<JobTypes> | undefined {
+function firstUnlisted(run: Run, node: NodeId, map: number): Handler | undefined {
   const own = run.handlers.filter((it) => it.node === node);
   const heartbeats = sent(own, 'heartbeat');
-  if (heartbeats.some(({ maps }) => maps.includes(map))) return undefined;
+  if (heartbeats.some(({ message }) => message.maps.includes(map))) return undefined;
   return mapResults(own).find(
     ({ index, by }) => index === map && heartbeats.some((it) => it.by.boot === by.boot && it.by.n > by.n),
   )?.by;
@@ -213,15 +230,15 @@ function unreportedWork(run: Run, late: Handlers): string | undefined {
   const heartbeats = workers.flatMap((node) => sent(currentBoot(run, node), 'heartbeat'));
   for (const node of workers) {
     const early = currentBoot(run, node).filter((it) => !late.includes(it));
-    const map = mapResults(early).find(({ index }) => !heartbeats.some(({ maps }) => maps.includes(index)));
+    const map = mapResults(early).find(({ index }) => !heartbeats.some(({ message }) => message.maps.includes(index)));
     if (map !== undefined) {
       const { n } = firstUnlisted(run, node, map.index) ?? map.by;
       return `${node} finishes map task ${map.index} in #${n}, but its heartbeats never list it as finished.`;
     }
     for (const [index, report] of reports.entries()) {
-      if (report !== undefined || heartbeats.some((it) => it.reduces.includes(index))) continue;
+      if (report !== undefined || heartbeats.some((it) => it.message.reduces.includes(index))) continue;
       const commit = commitOf(run, index);
-      if (commit && !late.includes(commit) && early.some((it) => it === senderOf(run, commit)))
+      if (commit && !late.includes(commit) && early.some((it) => it === run.senderOf(commit)))
         return `${node} commits reduce task ${index} in #${commit.n}, but its heartbeats never list it as committed.`;
     }
   }
@@ -235,27 +252,32 @@ function stuckWorker(run: Run, late: Handlers, node: NodeId): string | undefined
   const task = orders.at(-1)?.message.task;
   // A worker has had time to act only on an order that is not recent.
   const order = task && orders.findLast((it) => isSame(it.message.task, task) && !late.includes(it));
-  if (!task || !order || outputs(own, 'map', 'reduce').some((it) => isSame(taskOf(it), task))) return undefined;
+  if (!task || !order || outputs(own, 'map', 'reduce').some((it) => isSame(taskOf(it.value), task))) return undefined;
   if (task.phase === 'map' ? hasOutput(run, node, task.index) : commitOf(run, task.index)) return undefined;
-  const running = sent(own, 'heartbeat').at(-1)?.running ?? null;
-  const fetches = sent(own, 'fetch').filter(({ reduce }) => task.phase === 'reduce' && reduce === task.index);
+  const running = sent(own, 'heartbeat').at(-1)?.message.running ?? null;
+  const fetches = sent(own, 'fetch').filter(({ message }) => task.phase === 'reduce' && message.reduce === task.index);
   if (fetches.length === 0) {
     const isBusy = running !== null && !isSame(running, task);
     return isBusy ? undefined : `${node} is assigned ${nameOf(task)} in #${order.n}, but never starts it.`;
   }
   const parts = received(own, 'part').filter(({ message }) => message.reduce === task.index);
-  const unanswered = fetches.filter(({ map }) => !parts.some(({ message }) => message.map === map));
+  const partFor = (fetch: (typeof fetches)[number]) => parts.find(({ message }) => message.map === fetch.message.map);
+  const unanswered = fetches.filter((it) => partFor(it) === undefined);
   if (unanswered.length === 0) {
-    const firsts = fetches.map(({ map }) => parts.find(({ message }) => message.map === map)?.n ?? Infinity);
+    const firsts = fetches.map((it) => partFor(it)?.n ?? Infinity);
     const last = Math.max(...firsts);
     if (last >= (late[0]?.n ?? 0)) return undefined;
     return `By #${last}, ${node} has received every part that it asks for, but it never starts ${nameOf(task)}.`;
   }
   const fetch = unanswered.findLast(({ by }) => !late.includes(by));
   if (fetch === undefined) return undefined;
-  const { map, receiver: source, by } = fetch;
-  if (hasOutput(run, source, map)) return ignoredFetch(run, source, fetch);
-  const again = sent(late, 'assign').findLast(({ sources }) => sources[map] === source)?.by;
+  const {
+    to: source,
+    by,
+    message: { map },
+  } = fetch;
+  if (hasOutput(run, source, map)) return ignoredFetch(run, source, map, by);
+  const again = sent(late, 'assign').findLast(({ message }) => message.sources[map] === source)?.by;
   const why = whyNoOutput(run, source, map, (again ?? by).n);
   if (again !== undefined)
     return `The \`assign\` of #${again.n} still names ${source} as the source of map task ${map}, but ${why}.`;
@@ -269,19 +291,19 @@ function stuckWorker(run: Run, late: Handlers, node: NodeId): string | undefined
 /** For a worker that lacks a map task's output, on which another node relies in the event `n`. */
 function whyNoOutput(run: Run, node: NodeId, map: number, n: number): string {
   const result = mapResults(run.handlers).findLast(({ index, by }) => index === map && by.node === node && by.n < n);
-  const crash = result && crashesOf(run, node).find((it) => it > result.by.n);
+  const crash = result && run.crashesOf(node).find((it) => it > result.by.n);
   return crash === undefined
     ? `${node} has not finished that task by then`
     : `${node} crashed in #${crash}, after it ran that task`;
 }
 
 /** A `fetch` that reaches a worker which has that map output by then, and gets no answer. */
-function ignoredFetch(run: Run, source: NodeId, { map, by }: { map: number; by: RanHandler<JobTypes> }) {
+function ignoredFetch(run: Run, source: NodeId, map: number, by: Handler) {
   const own = currentBoot(run, source);
   const since = mapResults(own).find(({ index }) => index === map)?.by.n ?? 0;
-  const arrival = received(own, 'fetch').find((it) => it.message.map === map && senderOf(run, it) === by);
+  const arrival = received(own, 'fetch').find((it) => it.message.map === map && run.senderOf(it) === by);
   if (arrival === undefined || arrival.n < since) return undefined;
-  if (sent(own, 'part').some((it) => it.map === map && it.receiver === by.node && it.by.n >= arrival.n))
+  if (sent(own, 'part').some((it) => it.message.map === map && it.to === by.node && it.by.n >= arrival.n))
     return undefined;
   return `${source} has the output of map task ${map}, but sends no \`part\` for the \`fetch\` of #${arrival.n}.`;
 }
@@ -289,8 +311,8 @@ function ignoredFetch(run: Run, source: NodeId, { map, by }: { map: number; by: 
 /** A heartbeat from a worker that is idle, and is given nothing. */
 function idleWorker(late: Handlers) {
   const busy = [
-    ...sent(late, 'assign').map(({ receiver }) => receiver),
-    ...sent(late, 'heartbeat').flatMap(({ running, by }) => (running === null ? [] : by.node)),
+    ...sent(late, 'assign').map(({ to }) => to),
+    ...sent(late, 'heartbeat').flatMap(({ by, message }) => (message.running === null ? [] : by.node)),
   ];
   return received(late, 'heartbeat').findLast(({ from }) => !busy.includes(from));
 }
@@ -305,18 +327,18 @@ function unassignedTask(run: Run, late: Handlers): string | undefined {
   const orders = sent(run.handlers, 'assign');
   const task = (lost.length > 0 ? lost : open).find(
     (it) =>
-      !heartbeats.some(({ running }) => isSame(running, it)) &&
-      !sent(late, 'assign').some((order) => isSame(order.task, it)),
+      !heartbeats.some(({ message }) => isSame(message.running, it)) &&
+      !sent(late, 'assign').some((order) => isSame(order.message.task, it)),
   );
   const idle = idleWorker(late);
   if (task === undefined || idle === undefined || open.length === 0) return undefined;
-  const order = orders.findLast((it) => isSame(it.task, task));
-  const crash = order && crashesOf(run, order.receiver).find((n) => n > order.by.n);
+  const order = orders.findLast((it) => isSame(it.message.task, task));
+  const crash = order && run.crashesOf(order.to).find((n) => n > order.by.n);
   const fate = crash === undefined ? '' : `, and that worker crashed in #${crash}`;
   return (
     `${coordinator} hears that ${idle.from} is idle (#${idle.n}), but does not give it ${nameOf(task)}, ` +
     'which no worker claims to be running.' +
-    (order === undefined ? '' : ` That task last went to ${order.receiver} in #${order.by.n}${fate}.`)
+    (order === undefined ? '' : ` That task last went to ${order.to} in #${order.by.n}${fate}.`)
   );
 }
 
@@ -335,11 +357,14 @@ export function stalledJob(run: Run): string | undefined {
 export function noBackup(run: Run): string | undefined {
   const late = lately(run);
   const idle = idleWorker(late);
-  const slow = sent(late, 'heartbeat').findLast(({ running }) => running !== null);
-  if (idle === undefined || !slow?.running) return undefined;
-  const { running, by } = slow;
-  const isRecent = outputs(late, 'map', 'reduce').some((it) => isSame(taskOf(it), running));
-  const hasBackup = sent(run.handlers, 'assign').some((it) => isSame(it.task, running) && it.receiver !== by.node);
+  const slow = sent(late, 'heartbeat').findLast(({ message }) => message.running !== null);
+  if (idle === undefined || !slow?.message.running) return undefined;
+  const {
+    by,
+    message: { running },
+  } = slow;
+  const isRecent = outputs(late, 'map', 'reduce').some((it) => isSame(taskOf(it.value), running));
+  const hasBackup = sent(run.handlers, 'assign').some((it) => isSame(it.message.task, running) && it.to !== by.node);
   if (isRecent || hasBackup) return undefined;
   return (
     `${by.node} is still running ${nameOf(running)}, and ${idle.from} is idle (#${idle.n}), ` +

@@ -1,6 +1,5 @@
 /** The questions about a failing run that the likely causes of all parts share. */
-import { eventOf, type FailingRun, type NodeId, type RanHandler } from '#course';
-import type { Of } from '../../messages.ts';
+import type { FailingRun, NodeId, RanHandler } from '#course';
 
 interface Types {
   readonly message: { readonly type: string };
@@ -12,46 +11,9 @@ interface Types {
 
 type Handlers<T extends Types> = readonly RanHandler<T>[];
 
-/** The handlers that received a message of one of these types. */
-export const received = <T extends Types, Tag extends T['message']['type']>(handlers: Handlers<T>, ...types: Tag[]) =>
-  handlers.filter(({ message }) => types.includes(message?.type as Tag)) as (RanHandler<T> & {
-    readonly from: NodeId;
-    readonly message: Of<T['message'], Tag>;
-  })[];
-
-/** The messages of one of these types that were sent, each with its handler. */
-export const sent = <T extends Types, Tag extends T['message']['type']>(handlers: Handlers<T>, ...types: Tag[]) =>
-  handlers.flatMap((by) =>
-    by.sends.flatMap(({ to, message }) =>
-      types.includes(message.type as Tag) ? { ...(message as Of<T['message'], Tag>), receiver: to, by } : [],
-    ),
-  );
-
-/** The outputs of one of these types, each with its handler. */
-export const outputs = <T extends Types, Tag extends T['output']['type']>(handlers: Handlers<T>, ...types: Tag[]) =>
-  handlers.flatMap((by) =>
-    by.outputs.flatMap((it) => (types.includes(it.type as Tag) ? { ...(it as Of<T['output'], Tag>), by } : [])),
-  );
-
-/** The handler that sent the message which this one received. */
-export function senderOf<T extends Types>({ handlers }: FailingRun<T>, handler: RanHandler<T> | undefined) {
-  const cause = handler?.event.cause;
-  return cause?.kind === 'deliver' ? handlers.find(({ n }) => n === eventOf(cause.sent)) : undefined;
-}
-
-/** The handlers of the same node and boot, up to and including this one. */
-export const bootUntil = <T extends Types>({ handlers }: FailingRun<T>, { n, node, boot }: RanHandler<T>) =>
-  handlers.filter((it) => it.node === node && it.boot === boot && it.n <= n);
-
-/** The handlers of the node's current boot. There are none if it is down. */
-export function currentBoot<T extends Types>({ handlers, nodes }: FailingRun<T>, node: NodeId): Handlers<T> {
-  const { isUp, boot } = nodes.find((it) => it.node === node) ?? {};
-  return handlers.filter((it) => isUp && it.node === node && it.boot === boot);
-}
-
-/** The numbers of the events in which the node crashes. */
-export const crashesOf = ({ events }: Pick<FailingRun, 'events'>, node: NodeId): number[] =>
-  events.flatMap((it) => (it.kind === 'crash' && it.node === node ? it.n : []));
+/** The node's last boot, or nothing if it is down: what it did then is of no use to anybody now. */
+export const currentBoot = <T extends Types>(run: FailingRun<T>, node: NodeId): Handlers<T> =>
+  run.viewOf(node)?.isUp ? run.lastBoot(node) : [];
 
 /** The first two items that have the same key. */
 export function repetition<Item>(items: readonly Item[], keyOf: (item: Item) => unknown): [Item, Item] | [] {
@@ -77,7 +39,9 @@ export function lately<T extends Types>({ events, handlers }: FailingRun<T>, sin
 /** A node that is up, but has sent no heartbeat lately, or has no timer for the next one. */
 export function silentNode<T extends Types>(run: FailingRun<T>, late: Handlers<T>, role: string): string | undefined {
   for (const { node, boot } of run.nodes.filter((it) => it.role === role && it.isUp)) {
-    const last = sent(currentBoot(run, node), 'heartbeat').at(-1)?.by;
+    const last = currentBoot(run, node).findLast(({ sends }) =>
+      sends.some(({ message }) => message.type === 'heartbeat'),
+    );
     if (last === undefined) return `${node} has sent no heartbeat since it ${boot > 1 ? 'restarted' : 'started'}.`;
     if (!late.includes(last)) return `${node} is up, but sends no heartbeat after #${last.n}.`;
     if (run.wait?.timers.every((it) => it.node !== node)) return `${node} has no timer set for its next heartbeat.`;
@@ -87,8 +51,8 @@ export function silentNode<T extends Types>(run: FailingRun<T>, late: Handlers<T
 
 /** The call to the file system that this handler got the reply to, as a phrase. */
 export function answeredCall<T extends Types>(run: FailingRun<T>, handler: RanHandler<T>): string | undefined {
-  const call = handler.message?.type === 'reply' ? senderOf(run, handler) : undefined;
-  const caller = senderOf(run, call);
+  const call = handler.message?.type === 'reply' ? run.senderOf(handler) : undefined;
+  const caller = run.senderOf(call);
   if (caller === undefined) return undefined;
   const when = caller.boot < handler.boot ? ', before its crash' : '';
   return `the \`${call?.message?.type}\` that it sent in #${caller.n}${when}`;

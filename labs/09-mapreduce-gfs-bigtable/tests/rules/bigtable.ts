@@ -1,8 +1,12 @@
 /** The rules of parts C and D. They look at what clients are told, and at what is stored. */
 import {
   type AnyProperty,
+  causeOf,
+  conflictingOperations,
   entry,
+  type Fold,
   type Json,
+  type LikelyCauses,
   linearizable,
   type Model,
   type NodeId,
@@ -14,6 +18,7 @@ import {
   showValue,
   typed,
   Violation,
+  violationKind,
 } from '#course';
 import type { Entry, FileRecord, Pair, TabletOutput, TabletRequest } from '../../messages.ts';
 import * as why from '../causes/bigtable.ts';
@@ -21,7 +26,7 @@ import type { TabletTypes } from '../protocol.ts';
 import { applyChange, type Files, isChange } from './files.ts';
 import { showRow } from './names.ts';
 
-const { cause, property } = typed<TabletTypes>();
+const { property } = typed<TabletTypes>();
 
 const guarantee = { class: 'safety', isGuarantee: true } as const;
 const serving = { source: 'Bigtable §5.2, §5.3', lecture: '09b-chubby-and-bigtable/notes.md#bigtable' };
@@ -140,12 +145,24 @@ function relevant(operations: readonly Operation<RowOperation>[]): Operation<Row
   });
 }
 
+const rowCauses: LikelyCauses = [
+  causeOf(
+    conflictingOperations,
+    (run: why.Run, { first, second }) =>
+      why.wrongRow(
+        run,
+        [first, second].map(({ input }) => (input as RowOperation).id),
+      ), // the model's inputs
+  ),
+  (run: why.Run) => why.wrongRow(run, []),
+];
+
 const rowsRule: Rule = {
   id: 'rows-linearizable',
   ...guarantee,
   ...serving,
   rule: 'The operations on a row are linearizable, across compactions, crashes and takeovers.',
-  cause: [cause({ text: why.wrongRow })],
+  cause: rowCauses,
 };
 
 const splitRule: Rule = {
@@ -153,7 +170,7 @@ const splitRule: Rule = {
   ...guarantee,
   ...splits,
   rule: 'The operations on a row stay linearizable while the tablet splits.',
-  cause: [cause({ text: why.wrongRow })],
+  cause: rowCauses,
 };
 
 interface Moves {
@@ -191,13 +208,18 @@ function acrossServers(rows: AnyProperty): AnyProperty {
 export const rowsLinearizable = acrossServers(linearizableRows(rowsRule));
 export const splitLinearizable = acrossServers(linearizableRows(splitRule));
 
+const acknowledgesEarly = violationKind(
+  ({ node, id }: { node: NodeId; id: string }) =>
+    `${node} acknowledges the put ${showName(id)}, but no file contains its value.`,
+);
+
 export const writesLogged = property<{ unstored: { [id: string]: string }; isExercised: boolean }>({
   id: 'writes-logged',
   ...guarantee,
   ...serving,
   kind: 'always',
   rule: 'A put is acknowledged only once the file system has it.',
-  cause: [cause({ text: why.earlyAcknowledgement })],
+  cause: [causeOf(acknowledgesEarly, why.earlyAcknowledgement)],
   goal: 'a put is stored',
   exercised: ({ isExercised }) => isExercised,
   initial: () => ({ unstored: {}, isExercised: false }),
@@ -208,10 +230,7 @@ export const writesLogged = property<{ unstored: { [id: string]: string }; isExe
     },
     output(state, { node, value, ref }) {
       if (value.type === 'ok' && own(state.unstored, value.id) !== undefined)
-        return new Violation(
-          { facts: [ref] },
-          `${node} acknowledges the put ${showName(value.id)}, but no file contains its value.`,
-        );
+        return new Violation({ facts: [ref], subject: { kind: 'output' } }, acknowledgesEarly({ node, id: value.id }));
       if (value.type === 'refused') delete state.unstored[value.id];
       if (value.type !== 'appended' && value.type !== 'created') return state;
       for (const [id, put] of Object.entries(state.unstored)) {
@@ -235,41 +254,36 @@ interface Deletions {
   isExercised: boolean;
 }
 
-/** `judge` sees each answer, with the puts that were certainly deleted before its request began. */
-const aboutDeletions = <S>(
-  rule: Rule & { readonly goal: string },
+/** A fold in which `judge` sees each answer, with the puts that were certainly deleted before its request began. */
+const trackingDeletions = <S>(
   more: () => S,
   judge: (state: Deletions & S, fact: Answer, deleted: Deletions['puts']) => Violation | undefined,
   onChange: (state: S, change: Parameters<typeof applyChange>[1]) => void = () => {},
-) =>
-  property<Deletions & S>({
-    ...rule,
-    kind: 'always',
-    exercised: ({ isExercised }) => isExercised,
-    initial: () => ({ puts: [], open: {}, deletes: 0, isExercised: false, ...more() }),
-    on: {
-      request(state, { request }) {
-        entry(state.open, request.id, { request, puts: state.puts.length, deletes: state.deletes });
-        return state;
-      },
-      output(state, { node, value, ref }) {
-        if (isChange(value)) onChange(state, value);
-        const began = isChange(value) || value.type === 'refused' ? undefined : own(state.open, value.id);
-        if (began === undefined) return state;
-        const { request } = began;
-        delete state.open[request.id];
-        if (request.type === 'put') state.puts.push({ row: request.row, value: request.value });
-        else if (request.type === 'delete') {
-          const deleted = { id: request.id, ref, nth: ++state.deletes };
-          for (const put of state.puts.slice(0, began.puts)) if (put.row === request.row) put.deleted ??= deleted;
-        } else {
-          const deleted = state.puts.filter((it) => it.deleted !== undefined && it.deleted.nth <= began.deletes);
-          return judge(state, { node, request, output: value as TabletOutput, ref }, deleted) ?? state;
-        }
-        return state;
-      },
+): Fold<Deletions & S, TabletTypes> => ({
+  initial: () => ({ puts: [], open: {}, deletes: 0, isExercised: false, ...more() }),
+  on: {
+    request(state, { request }) {
+      entry(state.open, request.id, { request, puts: state.puts.length, deletes: state.deletes });
+      return state;
     },
-  });
+    output(state, { node, value, ref }) {
+      if (isChange(value)) onChange(state, value);
+      const began = isChange(value) || value.type === 'refused' ? undefined : own(state.open, value.id);
+      if (began === undefined) return state;
+      const { request } = began;
+      delete state.open[request.id];
+      if (request.type === 'put') state.puts.push({ row: request.row, value: request.value });
+      else if (request.type === 'delete') {
+        const deleted = { id: request.id, ref, nth: ++state.deletes };
+        for (const put of state.puts.slice(0, began.puts)) if (put.row === request.row) put.deleted ??= deleted;
+      } else {
+        const deleted = state.puts.filter((it) => it.deleted !== undefined && it.deleted.nth <= began.deletes);
+        return judge(state, { node, request, output: value as TabletOutput, ref }, deleted) ?? state;
+      }
+      return state;
+    },
+  },
+});
 
 interface Answer {
   readonly node: NodeId;
@@ -278,50 +292,72 @@ interface Answer {
   readonly ref: Ref;
 }
 
-export const deletionsKept = aboutDeletions(
-  {
-    id: 'deletions-kept',
-    ...guarantee,
-    ...compactions,
-    goal: 'a row is read after its values were deleted',
-    rule: 'A deleted value never returns.',
-    cause: [cause({ text: why.wrongRow })],
-  },
-  () => ({}),
-  (state, { node, request, output, ref }, deleted) => {
-    if (request.type !== 'get' || output.type !== 'row') return undefined;
-    state.isExercised ||= deleted.some(({ row }) => row === request.row);
-    const back = deleted.find(({ value }) => output.cells.some(([, it]) => it === value));
-    if (back === undefined) return undefined;
-    const deletion = `the delete ${back.deleted?.id} should have removed from ${showRow(back.row)}`;
-    const what = `${node} returns the value ${showValue(back.value)}, which ${deletion}.`;
-    return new Violation({ facts: [back.deleted?.ref ?? ref, ref] }, what);
+/** `get` and `deletion` are the ids of the requests. */
+const returnsDeleted = violationKind(
+  ({ node, row, value, deletion }: { node: NodeId; row: string; value: string; get: string; deletion: string }) =>
+    `${node} returns the value ${showValue(value)}, ` +
+    `which the delete ${deletion} should have removed from ${showRow(row)}.`,
+);
+
+export const deletionsKept = property<Deletions>({
+  id: 'deletions-kept',
+  ...guarantee,
+  ...compactions,
+  kind: 'always',
+  rule: 'A deleted value never returns.',
+  cause: [causeOf(returnsDeleted, (run: why.Run, { get, deletion }) => why.wrongRow(run, [get, deletion]))],
+  goal: 'a row is read after its values were deleted',
+  exercised: ({ isExercised }) => isExercised,
+  ...trackingDeletions(
+    () => ({}),
+    (state, { node, request, output, ref }, deleted) => {
+      if (request.type !== 'get' || output.type !== 'row') return undefined;
+      state.isExercised ||= deleted.some(({ row }) => row === request.row);
+      const back = deleted.find(({ value }) => output.cells.some(([, it]) => it === value));
+      if (back?.deleted === undefined) return undefined;
+      const { row, value } = back;
+      const subject = { kind: 'output', path: ['cells', output.cells.findIndex(([, it]) => it === value)] } as const;
+      return new Violation(
+        { facts: [back.deleted.ref, ref], subject },
+        returnsDeleted({ node, row, value, get: request.id, deletion: back.deleted.id }),
+      );
+    },
+  ),
+});
+
+/** `value`: the deleted one, or null for the deletion itself. */
+const leavesGarbage = violationKind(
+  ({ node, id, file, row, value }: { node: NodeId; id: string; file: string; row: string; value: string | null }) => {
+    const garbage = value === null ? 'a deletion' : `the deleted value ${showValue(value)}`;
+    return `When ${node} answers the request ${id}, ${showName(file)} still has ${garbage} of ${showRow(row)}.`;
   },
 );
 
-export const compactionPurges = aboutDeletions(
-  {
-    id: 'compaction-purges',
-    class: 'result',
-    ...compactions,
-    goal: 'a major compaction after a deletion leaves an SSTable',
-    rule: 'After a major compaction, no SSTable contains a deletion or a deleted value.',
-    cause: [cause({ text: why.garbageLeft })],
-  },
-  (): { files: Files } => ({ files: [] }),
-  (state, { node, request, ref }, deleted) => {
-    if (request.type !== 'compact') return undefined;
-    state.isExercised ||=
-      deleted.length > 0 && state.files.some((it) => it.isImmutable && entriesIn(it.records).length > 0);
-    const isGarbage = (it: Entry) => it.type === 'delete' || deleted.some(({ value }) => value === it.value);
-    const table = state.files.find(({ isImmutable, records }) => isImmutable && entriesIn(records).some(isGarbage));
-    const garbage = table && entriesIn(table.records).find(isGarbage);
-    if (table === undefined || garbage === undefined) return undefined;
-    const kind = garbage.type === 'delete' ? 'a deletion' : `the deleted value ${showValue(garbage.value)}`;
-    const what =
-      `When ${node} answers the request ${request.id}, ` +
-      `${showName(table.name)} still has ${kind} of ${showRow(garbage.row)}.`;
-    return new Violation({ facts: [ref] }, what);
-  },
-  ({ files }, change) => applyChange(files, change),
-);
+export const compactionPurges = property<Deletions & { files: Files }>({
+  id: 'compaction-purges',
+  class: 'result',
+  ...compactions,
+  kind: 'always',
+  rule: 'After a major compaction, no SSTable contains a deletion or a deleted value.',
+  cause: [causeOf(leavesGarbage, why.garbageLeft)],
+  goal: 'a major compaction after a deletion leaves an SSTable',
+  exercised: ({ isExercised }) => isExercised,
+  ...trackingDeletions(
+    (): { files: Files } => ({ files: [] }),
+    (state, { node, request, ref }, deleted) => {
+      if (request.type !== 'compact') return undefined;
+      state.isExercised ||=
+        deleted.length > 0 && state.files.some((it) => it.isImmutable && entriesIn(it.records).length > 0);
+      const isGarbage = (it: Entry) => it.type === 'delete' || deleted.some(({ value }) => value === it.value);
+      const table = state.files.find(({ isImmutable, records }) => isImmutable && entriesIn(records).some(isGarbage));
+      const garbage = table && entriesIn(table.records).find(isGarbage);
+      if (table === undefined || garbage === undefined) return undefined;
+      const value = garbage.type === 'delete' ? null : garbage.value;
+      return new Violation(
+        { facts: [ref], subject: { kind: 'output' } },
+        leavesGarbage({ node, id: request.id, file: table.name, row: garbage.row, value }),
+      );
+    },
+    ({ files }, change) => applyChange(files, change),
+  ),
+});

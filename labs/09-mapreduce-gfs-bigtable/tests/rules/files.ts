@@ -9,11 +9,11 @@ export const isChange = (output: { readonly type: string }): output is FileChang
 export const pairsIn = (records: readonly FileRecord[]): Pair[] =>
   records.map((it) => (Array.isArray(it) ? it : [JSON.stringify(it), '']));
 
-/** Changes `files` in place, and keeps them sorted. */
+/** Changes `files` in index, and keeps them sorted. */
 export function applyChange(files: Files, change: FileChange): void {
   const take = (name: string) => {
-    const place = files.findIndex((it) => it.name === name);
-    return place < 0 ? undefined : files.splice(place, 1)[0];
+    const index = files.findIndex((it) => it.name === name);
+    return index < 0 ? undefined : files.splice(index, 1)[0];
   };
   const file = take(change.file) ?? { name: change.file, records: [], isImmutable: change.type === 'created' };
   if (change.type === 'removed') return;

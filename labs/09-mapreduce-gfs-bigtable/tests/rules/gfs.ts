@@ -1,8 +1,13 @@
 /** The rules of part B. They look at what clients are told, at the leases, and at the contents of the replicas. */
 import {
+  causeOf,
+  type DetailedViolation,
+  type Evidence,
   entry,
   type Facts,
+  firstOf,
   type Micros,
+  type Millis,
   micros,
   millisBetween,
   type NodeId,
@@ -11,17 +16,20 @@ import {
   own,
   type Ref,
   type Rule,
+  type Subject,
   showMs,
   showValue,
   typed,
   Violation,
+  type ViolationKind,
+  violationKind,
 } from '#course';
 import type { Replica } from '../../messages.ts';
 import * as why from '../causes/gfs.ts';
 import type { Acknowledged, GfsTypes } from '../protocol.ts';
 import { showRecord } from './names.ts';
 
-const { cause, property } = typed<GfsTypes>();
+const { property } = typed<GfsTypes>();
 
 const guarantee = { class: 'safety', isGuarantee: true, kind: 'always' } as const;
 const leases = { source: 'GFS §3.1', lecture: 'the-google-file-system' };
@@ -33,9 +41,13 @@ interface Chunk {
   readonly wanted: number;
   /** Only of the chunkservers that are up: a crash may cut off the status, but not the write before it. */
   readonly replicas: { [node: NodeId]: Replica };
+  /** The status in which each of them showed that replica. */
+  readonly statusRefs: { [node: NodeId]: Ref };
   readonly acknowledged: (Acknowledged & { readonly ref: Ref })[];
   /** By version: the chunkservers that all of its leases name. */
   readonly members: { [version: number]: NodeId[] };
+  /** By version: the first lease that left it with only those members. */
+  readonly leaseRefs: { [version: number]: Ref };
   isExercised: boolean;
 }
 
@@ -50,17 +62,21 @@ const tracking = (after: { status?: On<'status'>; output?: On<'output'>; send?: 
       wanted: optionsAt(context, 's1').replicas.length,
       isExercised: false,
       replicas: {},
+      statusRefs: {},
       acknowledged: [],
       members: {},
+      leaseRefs: {},
     }),
     on: {
       crash(chunk, { node }) {
         delete chunk.replicas[node];
+        delete chunk.statusRefs[node];
         return chunk;
       },
       status(chunk, fact) {
         if (fact.after === null) return chunk;
         chunk.replicas[fact.node] = fact.after;
+        chunk.statusRefs[fact.node] = fact.ref;
         return status(chunk, fact);
       },
       output(chunk, fact) {
@@ -74,7 +90,10 @@ const tracking = (after: { status?: On<'status'>; output?: On<'output'>; send?: 
         const { to, message } = fact;
         if (message.type === 'lease') {
           const named = [...new Set([to, ...message.secondaries])];
-          chunk.members[message.version] = (chunk.members[message.version] ?? named).filter((it) => named.includes(it));
+          const before = chunk.members[message.version];
+          const members = (before ?? named).filter((it) => named.includes(it));
+          chunk.members[message.version] = members;
+          if (members.length !== before?.length) chunk.leaseRefs[message.version] = fact.ref;
         }
         return send(chunk, fact);
       },
@@ -82,11 +101,35 @@ const tracking = (after: { status?: On<'status'>; output?: On<'output'>; send?: 
   };
 };
 
-function lacking({ records }: Replica, { id, offset }: Acknowledged): string {
-  const found = records[offset];
-  const what = found ? showRecord(found.id) : found === null ? 'padding' : 'nothing';
+/** A replica does not have an acknowledged record. `found`: the id at its offset, or null for padding. */
+interface Lack {
+  readonly node: NodeId;
+  readonly record: Acknowledged;
+  readonly found: string | null | undefined;
+}
+
+function lackOf(node: NodeId, { records }: Replica, { id, version, offset }: Acknowledged): Lack {
+  const slot = records[offset];
+  return { node, record: { id, version, offset }, found: slot === null ? null : slot?.id };
+}
+
+function showLack({ record: { id, offset }, found }: Lack): string {
+  const what = found === undefined ? 'nothing' : found === null ? 'padding' : showRecord(found);
   return `has ${what} at offset ${offset}, where ${showRecord(id)} was acknowledged`;
 }
+
+const lacksRecord = violationKind(
+  (lack: Lack & { readonly version: number }) =>
+    `${lack.node} is a replica of version ${lack.version}, but ${showLack(lack)} in version ${lack.record.version}.`,
+);
+
+const handsOutStale = violationKind((lack: Lack) => `The master hands out ${lack.node}, which ${showLack(lack)}.`);
+
+const hasTooFewReplicas = violationKind(
+  ({ record, count, wanted }: { record: Acknowledged; count: number; wanted: number }) =>
+    `The append of ${showRecord(record.id)} is acknowledged in version ${record.version}, ` +
+    `which has ${count} of the ${wanted} replicas that the chunk needs.`,
+);
 
 function judgeReplica(chunk: Chunk, node: NodeId, ref: Ref): Violation | undefined {
   const replica = chunk.replicas[node];
@@ -97,11 +140,27 @@ function judgeReplica(chunk: Chunk, node: NodeId, ref: Ref): Violation | undefin
     (it) => !holds(replica, it) && (it.version <= newest || versions.includes(it.version)),
   );
   if (lost === undefined) return undefined;
-  const role = `${node} is a replica of version ${Math.max(newest, lost.version)}`;
+  const subject = {
+    kind: 'status',
+    in: chunk.statusRefs[node] ?? ref,
+    path: ['records', lost.offset, 'id'],
+    expected: { is: lost.id },
+  } as const;
+  // If the acknowledgement shows it, the primary may be to blame instead, and that is one of the members.
+  const others =
+    lost.ref === ref ? (chunk.members[lost.version] ?? []).filter((it) => it !== node && own(chunk.replicas, it)) : [];
   return new Violation(
-    { facts: [lost.ref, ref] },
-    `${role}, but ${lacking(replica, lost)} in version ${lost.version}.`,
+    { facts: [lost.ref, ref], subject, nodes: [node, ...others] },
+    lacksRecord({ ...lackOf(node, replica, lost), version: Math.max(newest, lost.version) }),
   );
+}
+
+/** The master's lease names too few. If there is none, the version is made up, but not by a scripted client. */
+function evidenceOfSmallVersion({ leaseRefs, replicas }: Chunk, version: number, client: NodeId, ref: Ref): Evidence {
+  const lease = leaseRefs[version];
+  if (lease !== undefined) return { facts: [ref], subject: { kind: 'send', in: lease, path: ['secondaries'] } };
+  const nodes = [...Object.keys(replicas), client].filter((it) => it !== 'p' && it !== 'm');
+  return { facts: [ref], subject: { kind: 'output', path: ['version'] }, nodes };
 }
 
 export const appendsReplicated = property<Chunk>({
@@ -111,18 +170,19 @@ export const appendsReplicated = property<Chunk>({
   rule:
     'An acknowledged record is on every current replica, at the offset that the client was given, and stays there. ' +
     'It is acknowledged only in a version that has at least the full number of replicas.',
-  cause: [cause({ saying: ['is acknowledged in version'], text: why.smallLease }), cause({ text: why.missingRecord })],
+  cause: [causeOf(hasTooFewReplicas, why.smallLease), causeOf(lacksRecord, why.missingRecord)],
   goal: 'an append is acknowledged',
   exercised: ({ acknowledged }) => acknowledged.length > 0,
   ...tracking({
     status: (chunk, { node, ref }) => judgeReplica(chunk, node, ref) ?? chunk,
-    output(chunk, { ref }) {
-      const { id, version } = chunk.acknowledged.at(-1) as Acknowledged;
-      const { length } = chunk.members[version] ?? [];
-      const few =
-        `The append of ${showRecord(id)} is acknowledged in version ${version}, ` +
-        `which has ${length} of the ${chunk.wanted} replicas that the chunk needs.`;
-      if (length < chunk.wanted) return new Violation({ facts: [ref] }, few);
+    output(chunk, { node: client, ref }) {
+      const { id, version, offset } = chunk.acknowledged.at(-1) as Acknowledged;
+      const { length: count } = chunk.members[version] ?? [];
+      if (count < chunk.wanted)
+        return new Violation(
+          evidenceOfSmallVersion(chunk, version, client, ref),
+          hasTooFewReplicas({ record: { id, version, offset }, count, wanted: chunk.wanted }),
+        );
       return Object.keys(chunk.replicas).flatMap((node) => judgeReplica(chunk, node, ref) ?? [])[0] ?? chunk;
     },
   }),
@@ -134,7 +194,7 @@ export const noStaleReplica = property<Chunk>({
   source: 'GFS §4.5',
   lecture: 'stale-replicas',
   rule: 'The master never hands out a replica that lacks an acknowledged record.',
-  cause: [cause({ text: why.missingRecord })],
+  cause: [causeOf(handsOutStale, why.missingRecord)],
   goal: 'the master hands out replicas after one that had an acknowledged record was replaced',
   exercised: ({ isExercised }) => isExercised,
   ...tracking({
@@ -145,11 +205,13 @@ export const noStaleReplica = property<Chunk>({
       for (const node of message.replicas) {
         const replica = own(chunk.replicas, node);
         const lost = replica && chunk.acknowledged.find((it) => !holds(replica, it));
-        if (replica && lost)
-          return new Violation(
-            { facts: [lost.ref, ref] },
-            `The master hands out ${node}, which ${lacking(replica, lost)}.`,
-          );
+        if (!replica || !lost) continue;
+        const subject = {
+          kind: 'send',
+          path: ['replicas', message.replicas.indexOf(node)],
+          expected: { isNot: node },
+        } as const;
+        return new Violation({ facts: [lost.ref, ref], subject }, handsOutStale(lackOf(node, replica, lost)));
       }
       return chunk;
     },
@@ -166,13 +228,14 @@ export const reReplicated = property<Chunk>({
   source: 'GFS §4.3',
   lecture: 'stale-replicas',
   rule: 'In the end, the chunk has its full number of replicas again, even if no client asks for it.',
-  cause: [cause({ text: why.missingReplica })],
+  cause: [why.missingReplica],
   ...tracking({}),
   missing({ replicas, acknowledged, wanted }) {
     const count = completeReplicas(Object.values(replicas), acknowledged);
     if (count >= wanted) return undefined;
     const because = `The chunk needs ${wanted} live replicas with every acknowledged record, but has ${count}.`;
-    return new Overdue({ nodes: ['m'], must: `restore ${wanted} replicas`, since: 'last-fault' }, because);
+    const absent = { kind: 'send', types: ['newVersion', 'clone'] } as const;
+    return new Overdue({ nodes: ['m'], must: `restore ${wanted} replicas`, absent, since: 'last-fault' }, because);
   },
 });
 
@@ -188,16 +251,37 @@ interface Leases {
 /** Clocks are read to the microsecond. */
 const SLACK = 5;
 
+const grantsEarly = violationKind(
+  ({ to, rival, early }: { to: NodeId; rival: NodeId; early: Millis }) =>
+    `${to} is granted a lease ${showMs(early)} before ${rival}'s ends.`,
+);
+
+/** A chunkserver acts as the primary for the record with this id. */
+interface Ordering {
+  readonly node: NodeId;
+  readonly id: string;
+  readonly version: number;
+}
+
+const showOrdering = ({ node, id, version }: Ordering) =>
+  `${node} gives ${showRecord(id)} an offset in version ${version}`;
+
+const ordersWithoutLease = violationKind((it: Ordering) => `${showOrdering(it)}, for which it has no lease.`);
+const ordersInOldVersion = violationKind((it: Ordering) => `${showOrdering(it)}, which is no longer its own version.`);
+const ordersLate = violationKind(
+  (it: Ordering & { readonly late: Millis }) => `${showOrdering(it)}, ${showMs(it.late)} after its lease ended.`,
+);
+
 export const onePrimary = property<Leases>({
   id: 'one-primary',
   ...guarantee,
   ...leases,
   rule: 'At most one primary acts at a time: it stops when its lease ends, and the master waits until then.',
   cause: [
-    cause({ saying: ['is granted a lease'], when: ['clock drift'], text: why.fastMaster }),
-    cause({ saying: ['is granted a lease'], text: why.earlyGrant }),
-    cause({ saying: ['after its lease ended'], text: why.latePrimary }),
-    cause({ text: why.leaseOfOtherVersion }),
+    causeOf(grantsEarly, why.fastMaster, { when: ['clock drift'] }),
+    causeOf(grantsEarly, why.earlyGrant),
+    causeOf(ordersLate, why.latePrimary),
+    causeOf([ordersWithoutLease, ordersInOldVersion], why.leaseOfOtherVersion),
   ],
   goal: 'a second primary orders an append',
   exercised: ({ ordered }) => new Set(Object.values(ordered)).size > 1,
@@ -218,10 +302,10 @@ export const onePrimary = property<Leases>({
       if (message.type === 'lease') {
         const rival = state.granted.find((it) => it.node !== to && it.endsAt > at + SLACK && !isOutdated(it));
         if (rival !== undefined) {
-          const early = showMs(millisBetween(at, rival.endsAt));
+          const early = millisBetween(at, rival.endsAt);
           return new Violation(
-            { facts: [rival.ref, ref] },
-            `${to} is granted a lease ${early} before ${rival.node}'s ends.`,
+            { facts: [rival.ref, ref], subject: { kind: 'send' } },
+            grantsEarly({ to, rival: rival.node, early }),
           );
         }
         const endsAt = micros(at + state.length);
@@ -232,13 +316,13 @@ export const onePrimary = property<Leases>({
       const append = `${node} ${version} ${message.offset} ${message.record.id}`;
       if (state.ordered[append]) return state;
       state.ordered[append] = node;
-      const acts = `${node} gives ${showRecord(message.record.id)} an offset in version ${version}`;
-      if (lease === undefined) return new Violation({ facts: [ref] }, `${acts}, for which it has no lease.`);
-      if (isOutdated(lease))
-        return new Violation({ facts: [lease.ref, ref] }, `${acts}, which is no longer its own version.`);
+      const ordering = { node, id: message.record.id, version };
+      const subject = { kind: 'send' } as const;
+      if (lease === undefined) return new Violation({ facts: [ref], subject }, ordersWithoutLease(ordering));
+      if (isOutdated(lease)) return new Violation({ facts: [lease.ref, ref], subject }, ordersInOldVersion(ordering));
       if (at - lease.endsAt <= SLACK) return state;
-      const late = showMs(millisBetween(lease.endsAt, at));
-      return new Violation({ facts: [lease.ref, ref] }, `${acts}, ${late} after its lease ended.`);
+      const late = millisBetween(lease.endsAt, at);
+      return new Violation({ facts: [lease.ref, ref], subject }, ordersLate({ ...ordering, late }));
     },
   },
 });
@@ -251,6 +335,23 @@ interface Reads {
   isExercised: boolean;
 }
 
+/** A client's read, and the id of a record. */
+interface WrongRead {
+  readonly node: NodeId;
+  readonly read: string;
+  readonly id: string;
+}
+
+const showRead = ({ node, read }: WrongRead) => `${node}'s read ${showValue(read)}`;
+
+const inventsData = violationKind(
+  (it: WrongRead) => `${showRead(it)} returns ${showRecord(it.id)} with data that nobody has appended.`,
+);
+const returnsTwice = violationKind((it: WrongRead) => `${showRead(it)} returns ${showRecord(it.id)} twice.`);
+const missesRecord = violationKind(
+  (it: WrongRead) => `${showRead(it)} lacks ${showRecord(it.id)}, which was acknowledged before the read began.`,
+);
+
 export const readsComplete = property<Reads>({
   id: 'reads-complete',
   ...guarantee,
@@ -259,7 +360,7 @@ export const readsComplete = property<Reads>({
   rule:
     'A read returns each record that was acknowledged before it began. It never returns a record twice, or one that ' +
     'nobody has appended.',
-  cause: [cause({ text: why.wrongRead })],
+  cause: [causeOf(returnsTwice, why.repeatedInRead), causeOf(missesRecord, why.missedInRead)],
   goal: 'a read follows an acknowledged append',
   exercised: ({ isExercised }) => isExercised,
   initial: () => ({ data: {}, acknowledged: [], began: {}, isExercised: false }),
@@ -276,19 +377,25 @@ export const readsComplete = property<Reads>({
         state.acknowledged.push({ id: value.id, ref });
         return state;
       }
-      const wrong = (what: string, first = ref) =>
-        new Violation({ facts: [first, ref] }, `${node}'s read ${showValue(value.id)} ${what}.`);
+      const wrong = (kind: ViolationKind<WrongRead>, id: string, field: Omit<Subject, 'kind'>, first = ref) =>
+        new Violation(
+          { facts: [first, ref], subject: { kind: 'output', ...field } },
+          kind({ node, read: value.id, id }),
+        );
       const seen = new Set<string>();
-      for (const { id, data } of value.records) {
-        if (own(state.data, id) !== data) return wrong(`returns ${showRecord(id)} with data that nobody has appended`);
-        if (seen.has(id)) return wrong(`returns ${showRecord(id)} twice`);
+      for (const [index, { id, data }] of value.records.entries()) {
+        const appended = own(state.data, id);
+        if (appended === undefined) return wrong(inventsData, id, { path: ['records', index] });
+        if (appended !== data)
+          return wrong(inventsData, id, { path: ['records', index, 'data'], expected: { is: appended } });
+        if (seen.has(id)) return wrong(returnsTwice, id, { path: ['records', index, 'id'], expected: { isNot: id } });
         seen.add(id);
       }
       const due = state.acknowledged.slice(0, own(state.began, value.id) ?? 0);
       state.isExercised ||= due.length > 0;
       const lost = due.find(({ id }) => !seen.has(id));
       if (lost === undefined) return state;
-      return wrong(`lacks ${showRecord(lost.id)}, which was acknowledged before the read began`, lost.ref);
+      return wrong(missesRecord, lost.id, { path: ['records'] }, lost.ref);
     },
   },
 });
@@ -299,7 +406,7 @@ export const clientsAnswered = property<{ node: NodeId; id: string; type: string
   kind: 'eventually',
   ...appends,
   rule: 'In the end, every append and every read is answered.',
-  cause: [cause({ text: why.stalledRequest })],
+  cause: [why.stalledRequest],
   initial: () => [],
   on: {
     request: (open, { node, request, ref }) =>
@@ -316,6 +423,7 @@ export const clientsAnswered = property<{ node: NodeId; id: string; type: string
       {
         nodes: [node],
         must: `answer the ${type} ${showValue(id)}`,
+        absent: { kind: 'output', pattern: { type: type === 'read' ? 'records' : 'appended', id } },
         since: ref,
       },
       `${node} never answered the ${type} ${showValue(id)}.`,
@@ -328,7 +436,17 @@ export const leaseExtended: Rule = {
   class: 'result',
   ...leases,
   rule: 'Without faults, the primary keeps its lease, so every append is answered promptly.',
-  cause: [cause({ text: why.interruptedLease })],
+  cause: [why.interruptedLease],
 };
+
+/** The id of the record that a violation is about, if any, and the offset at which a replica lacks it. */
+export function recordIn(violation: DetailedViolation | undefined): { id?: string; offset?: number } {
+  const lack = lacksRecord.detailsOf(violation) ?? handsOutStale.detailsOf(violation);
+  if (lack !== undefined) return lack.record;
+  const kinds = [ordersWithoutLease, ordersInOldVersion, ordersLate, inventsData, returnsTwice, missesRecord];
+  const { id } =
+    hasTooFewReplicas.detailsOf(violation)?.record ?? firstOf(kinds, (kind) => kind.detailsOf(violation)) ?? {};
+  return id === undefined ? {} : { id };
+}
 
 export const gfsSafety = [onePrimary, appendsReplicated, noStaleReplica, readsComplete];

@@ -1,6 +1,10 @@
 /** The rules of part A. They look only at the user's functions, the output files and the coordinator's `finished`. */
 import {
+  causeOf,
+  type Evidence,
   entry,
+  type Fold,
+  firstOf,
   type NodeId,
   Overdue,
   optionsAt,
@@ -10,25 +14,30 @@ import {
   showValue,
   typed,
   Violation,
+  violationKind,
 } from '#course';
-import type { Pair } from '../../messages.ts';
+import type { Pair, Task } from '../../messages.ts';
 import * as why from '../causes/mapreduce.ts';
 import type { JobTypes } from '../protocol.ts';
 import { mapSplit, wordsOf } from '../worlds/jobs.ts';
 import { applyChange, type Files, isChange, pairsIn } from './files.ts';
 
-const { cause, property } = typed<JobTypes>();
+const { property } = typed<JobTypes>();
 
 const shuffle = { source: 'MapReduce §3.1', lecture: 'mapreduce' };
 const failures = { source: 'MapReduce §3.3', lecture: 'tasks-that-run-twice' };
 const guarantee = { class: 'safety', isGuarantee: true } as const;
 
-interface Run {
+interface Output {
   readonly options: JobTypes['options'];
   readonly files: Files;
-  /** The finished executions, by task: the numbers of the maps, and the output of the reduces. */
+  /** The finished executions, by task: the numbers of the maps, and the output of the reduces with their calls. */
   readonly mapped: { [index: number]: number[] };
-  readonly reduced: { [index: number]: string[] };
+  readonly reduced: { [index: number]: { readonly records: string; readonly call: Ref }[] };
+  /** By worker: its last call of `reduce`. */
+  readonly reduceCalls: { [worker: NodeId]: Ref };
+  /** The send of the message that was delivered last. When a file changes, that is the call that changes it. */
+  lastDelivered: Ref;
   published: number;
 }
 
@@ -45,69 +54,106 @@ interface OutputFile {
   readonly records: Pair[] | undefined;
 }
 
-const isWhole = ({ reduced }: Run, { index, records }: OutputFile): boolean =>
-  records !== undefined && reduced[index]?.includes(canonical(records)) === true;
+/** The execution of its reduce task whose whole output the file holds. */
+function executionOf({ reduced }: Output, { index, records }: OutputFile) {
+  const held = records && canonical(records);
+  return reduced[index]?.findLast((it) => it.records === held);
+}
 
-/** A rule about every state of every file in the output directory. `judge` returns what is wrong. */
-const aboutOutput = (rule: Rule, judge: (run: Run, file: OutputFile) => string | undefined) =>
-  property<Run>({
-    ...rule,
-    kind: 'always',
-    goal: 'an output file is committed',
-    exercised: ({ published }) => published > 0,
-    initial: (context) => ({ options: optionsAt(context, 'gfs'), files: [], mapped: {}, reduced: {}, published: 0 }),
-    on: {
-      request(run, { request }) {
-        if (request.type === 'mapped') entry(run.mapped, request.index, []).push(request.execution);
-        else entry(run.reduced, request.index, []).push(canonical(request.records));
-        return run;
-      },
-      output(run, { value, ref }) {
-        if (!isChange(value)) return run;
-        applyChange(run.files, value);
-        const { output, reduces } = run.options;
-        for (const name of value.type === 'renamed' ? [value.file, value.to] : [value.file]) {
-          if (!name.startsWith(`${output}/`)) continue;
-          const index = Array.from({ length: reduces }, (_, it) => `${output}/${it}`).indexOf(name);
-          const file = run.files.find((it) => it.name === name);
-          const wrong = judge(run, { name, index, records: file && pairsIn(file.records) });
-          if (wrong !== undefined) return new Violation({ facts: [ref] }, wrong);
-          if (index >= 0) run.published = 1;
-        }
-        return run;
-      },
-    },
-  });
+/** The file system only obeys, so the worker's call is what should not have happened. */
+const ofLastCall = ({ lastDelivered }: Output, change: Ref): Evidence => ({
+  facts: [change],
+  subject: { kind: 'send', in: lastDelivered },
+});
 
-export const outputAtomic = aboutOutput(
-  {
-    id: 'output-atomic',
-    ...guarantee,
-    ...failures,
-    rule: 'From the moment it appears, an output file holds the whole output of one execution of its reduce task.',
-    cause: [cause({ text: why.partialFile })],
+/** A fold that calls `judge` with every state of every file in the output directory. */
+const eachOutputFile = (
+  judge: (state: Output, file: OutputFile, change: Ref) => Violation | undefined,
+): Fold<Output, JobTypes> => ({
+  initial(context) {
+    const options = optionsAt(context, 'gfs');
+    const reduceCalls = Object.fromEntries(options.workers.map((worker) => [worker, 0]));
+    return { options, files: [], mapped: {}, reduced: {}, reduceCalls, lastDelivered: 0, published: 0 };
   },
-  (run, file) => {
+  on: {
+    request(state, { node, request }) {
+      if (request.type === 'mapped') entry(state.mapped, request.index, []).push(request.execution);
+      else
+        entry(state.reduced, request.index, []).push({
+          records: canonical(request.records),
+          call: state.reduceCalls[node] ?? 0,
+        });
+      return state;
+    },
+    deliver(state, { sent }) {
+      state.lastDelivered = sent;
+      return state;
+    },
+    output(state, { node, value, ref }) {
+      if (value.type === 'reduce') state.reduceCalls[node] = ref;
+      if (!isChange(value)) return state;
+      applyChange(state.files, value);
+      const { output, reduces } = state.options;
+      for (const name of value.type === 'renamed' ? [value.file, value.to] : [value.file]) {
+        if (!name.startsWith(`${output}/`)) continue;
+        const index = Array.from({ length: reduces }, (_, it) => `${output}/${it}`).indexOf(name);
+        const file = state.files.find((it) => it.name === name);
+        const violation = judge(state, { name, index, records: file && pairsIn(file.records) }, ref);
+        if (violation !== undefined) return violation;
+        if (index >= 0) state.published = 1;
+      }
+      return state;
+    },
+  },
+});
+
+const someOutput = { goal: 'an output file is committed', exercised: ({ published }: Output) => published > 0 };
+
+const removesOutput = violationKind(({ file }: { file: string }) => `${showName(file)} was visible, and is now gone.`);
+
+const commitsOtherRecords = violationKind(({ file, index, keys }: { file: string; index: number; keys: string[] }) => {
+  const twice = keys.find((key, i) => keys.indexOf(key) < i);
+  const what = twice === undefined ? `the keys ${showValue(keys)}` : `the key ${showValue(twice)} twice`;
+  return `${showName(file)} holds ${what}, which is not what any execution of reduce task ${index} produced.`;
+});
+
+export const outputAtomic = property<Output>({
+  id: 'output-atomic',
+  ...guarantee,
+  ...failures,
+  kind: 'always',
+  rule: 'From the moment it appears, an output file holds the whole output of one execution of its reduce task.',
+  cause: [causeOf(removesOutput, why.removedFile), causeOf(commitsOtherRecords, why.partialFile)],
+  ...someOutput,
+  ...eachOutputFile((state, file, change) => {
     const { name, index, records } = file;
     if (index < 0) return undefined; // `only-output-files` reports that
-    if (records === undefined) return `${showName(name)} was visible, and is now gone.`;
-    if (isWhole(run, file)) return undefined;
+    if (records === undefined) return new Violation(ofLastCall(state, change), removesOutput({ file: name }));
+    if (executionOf(state, file) !== undefined) return undefined;
     const keys = records.map(([key]) => key);
-    const twice = keys.find((key, place) => keys.indexOf(key) < place);
-    const what = twice === undefined ? `the keys ${showValue(keys)}` : `the key ${showValue(twice)} twice`;
-    return `${showName(name)} holds ${what}, which is not what any execution of reduce task ${index} produced.`;
-  },
-);
+    return new Violation(ofLastCall(state, change), commitsOtherRecords({ file: name, index, keys }));
+  }),
+});
+
+/** For each record with this key: its values, sorted. */
+type Values = readonly (readonly string[])[];
+
+interface Difference {
+  readonly key: string;
+  readonly found: Values;
+  readonly expected: Values;
+}
+
+const showValues = (values: Values): string => values.map((it) => `[${it.join(' ')}]`).join(' and ') || 'nothing';
 
 /** The first key whose values differ. The order of a key's values does not matter. */
-function difference(found: readonly Pair[], expected: readonly Pair[]): string | undefined {
-  const show = (pairs: readonly Pair[], key: string) =>
-    pairs.flatMap(([it, value]) => (it === key ? `[${wordsOf(value).sort().join(' ')}]` : [])).join(' and ');
-  const key = [...found, ...expected].find(([it]) => show(found, it) !== show(expected, it))?.[0];
-  if (key === undefined) return undefined;
-  const has = show(found, key) || 'nothing';
-  const wanted = show(expected, key) || 'nothing';
-  return `${has} for the key ${showValue(key)} instead of ${wanted}`;
+function difference(found: readonly Pair[], expected: readonly Pair[]): Difference | undefined {
+  const valuesOf = (pairs: readonly Pair[], key: string): Values =>
+    pairs.filter(([it]) => it === key).map(([, value]) => wordsOf(value).sort());
+  return firstOf([...found, ...expected], ([key]) => {
+    const both = { key, found: valuesOf(found, key), expected: valuesOf(expected, key) };
+    return showValues(both.found) === showValues(both.expected) ? undefined : both;
+  });
 }
 
 function sequential(pairs: readonly Pair[], counts: boolean): Pair[] {
@@ -116,61 +162,90 @@ function sequential(pairs: readonly Pair[], counts: boolean): Pair[] {
   return [...groups].map(([key, values]) => [key, counts ? `${values.length}` : values.join(' ')]);
 }
 
-export const resultCorrect = aboutOutput(
-  {
-    id: 'result-correct',
-    ...guarantee,
-    ...failures,
-    rule: 'Each output file has the contents that a sequential run of the job could have given it.',
-    cause: [cause({ text: why.wrongInput })],
-  },
-  (run, file) => {
+const commitsWrongResult = violationKind(
+  ({ file, key, found, expected }: Difference & { readonly file: string }) =>
+    `${showName(file)} has ${showValues(found)} for the key ${showValue(key)} instead of ${showValues(expected)}.`,
+);
+
+export const resultCorrect = property<Output>({
+  id: 'result-correct',
+  ...guarantee,
+  ...failures,
+  kind: 'always',
+  rule: 'Each output file has the contents that a sequential run of the job could have given it.',
+  cause: [causeOf(commitsWrongResult, why.wrongInput)],
+  ...someOutput,
+  ...eachOutputFile((state, file, change) => {
     const { name, index, records = [] } = file;
-    if (!isWhole(run, file)) return undefined; // `output-atomic` reports that
-    const { job, reduces } = run.options;
+    const execution = executionOf(state, file);
+    if (execution === undefined) return undefined; // `output-atomic` reports that
+    const { job, reduces } = state.options;
     const pairs = job.splits.flatMap((_, map) => {
       const partOf = (execution: number) => mapSplit(job, map, execution, reduces)[index] ?? [];
       if (job.kind !== 'scatter') return partOf(0);
       const found = records.flatMap(([key, values]) => wordsOf(values).map((value) => [key, value] as const));
       const own = canonical(found.filter(([, value]) => value.startsWith(`d${map}:`)));
-      const executions = run.mapped[map] ?? [];
+      const executions = state.mapped[map] ?? [];
       return partOf(executions.find((it) => canonical(partOf(it)) === own) ?? executions[0] ?? 0);
     });
     const wrong = difference(records, sequential(pairs, job.kind === 'word-count'));
-    return wrong && `${showName(name)} has ${wrong}.`;
-  },
-);
-
-export const keysSorted = aboutOutput(
-  {
-    id: 'keys-sorted',
-    class: 'convention',
-    source: 'MapReduce §4.2',
-    lecture: 'mapreduce',
-    rule: 'The keys of an output file are in increasing order.',
-    cause: [cause({ text: why.unsortedGroups })],
-  },
-  (run, file) => {
-    const keys = file.records?.map(([key]) => key) ?? [];
-    const place = keys.findIndex((key, i) => key < (keys[i - 1] ?? key));
-    if (place < 0 || !isWhole(run, file)) return undefined;
-    return (
-      `In ${showName(file.name)}, ` +
-      `${showValue(keys[place - 1] ?? '')} comes before ${showValue(keys[place] ?? '')}.`
+    if (wrong === undefined) return undefined;
+    // The file has what `reduce` returned, so the input of that call was wrong.
+    const subject = { kind: 'output', in: execution.call, path: ['groups'] } as const;
+    return new Violation(
+      { facts: [change], subject, effects: [state.lastDelivered] },
+      commitsWrongResult({ file: name, ...wrong }),
     );
-  },
+  }),
+});
+
+const commitsUnsorted = violationKind(
+  ({ file, first, second }: { file: string; first: string; second: string }) =>
+    `In ${showName(file)}, ${showValue(first)} comes before ${showValue(second)}.`,
 );
 
-export const onlyOutputFiles = aboutOutput(
-  {
-    id: 'only-output-files',
-    class: 'convention',
-    ...failures,
-    rule: 'The output directory contains nothing but the output files.',
-    cause: 'Only the file of each reduce task belongs there, named after its index. Keep any other file elsewhere.',
-  },
-  (_, { name, index }) =>
-    index < 0 ? `${showName(name)} is in the output directory, but is not the output of any reduce task.` : undefined,
+export const keysSorted = property<Output>({
+  id: 'keys-sorted',
+  class: 'convention',
+  source: 'MapReduce §4.2',
+  lecture: 'mapreduce',
+  kind: 'always',
+  rule: 'The keys of an output file are in increasing order.',
+  cause: [causeOf(commitsUnsorted, why.unsortedGroups)],
+  ...someOutput,
+  ...eachOutputFile((state, file, change) => {
+    const keys = file.records?.map(([key]) => key) ?? [];
+    const index = keys.findIndex((key, i) => key < (keys[i - 1] ?? key));
+    const execution = index < 0 ? undefined : executionOf(state, file);
+    if (execution === undefined) return undefined;
+    const [first = '', second = ''] = keys.slice(index - 1);
+    return new Violation(
+      { ...ofLastCall(state, change), effects: [execution.call] },
+      commitsUnsorted({ file: file.name, first, second }),
+    );
+  }),
+});
+
+const addsOtherFile = violationKind(
+  ({ file }: { file: string }) =>
+    `${showName(file)} is in the output directory, but is not the output of any reduce task.`,
+);
+
+export const onlyOutputFiles = property<Output>({
+  id: 'only-output-files',
+  class: 'convention',
+  ...failures,
+  kind: 'always',
+  rule: 'The output directory contains nothing but the output files.',
+  cause: 'Only the file of each reduce task belongs there, named after its index. Keep any other file elsewhere.',
+  ...someOutput,
+  ...eachOutputFile((state, { name, index }, change) =>
+    index < 0 ? new Violation(ofLastCall(state, change), addsOtherFile({ file: name })) : undefined,
+  ),
+});
+
+const finishesEarly = violationKind(
+  ({ node, file }: { node: NodeId; file: string }) => `${node} reports the end of the job, but ${file} does not exist.`,
 );
 
 export const finishedLast = property<{ missing: string[]; isFinished: boolean }>({
@@ -179,7 +254,7 @@ export const finishedLast = property<{ missing: string[]; isFinished: boolean }>
   ...shuffle,
   kind: 'always',
   rule: 'The coordinator reports that the job has finished only when every output file exists.',
-  cause: [cause({ text: why.earlyEnd })],
+  cause: [causeOf(finishesEarly, why.earlyEnd)],
   goal: 'the job finishes',
   exercised: ({ isFinished }) => isFinished,
   initial(context) {
@@ -192,9 +267,7 @@ export const finishedLast = property<{ missing: string[]; isFinished: boolean }>
       if (value.type !== 'finished') return state;
       state.isFinished = true;
       const [file] = state.missing;
-      return file
-        ? new Violation({ facts: [ref] }, `${node} reports the end of the job, but ${file} does not exist.`)
-        : state;
+      return file ? new Violation({ facts: [ref], subject: { kind: 'output' } }, finishesEarly({ node, file })) : state;
     },
   },
 });
@@ -213,7 +286,7 @@ export const jobFinishes = property<Progress>({
   ...failures,
   kind: 'eventually',
   rule: 'The job finishes, as long as one worker survives.',
-  cause: [cause({ text: why.stalledJob })],
+  cause: [why.stalledJob],
   initial: (context) => ({
     coordinator: optionsAt(context, 'gfs').coordinator,
     last: null,
@@ -231,9 +304,15 @@ export const jobFinishes = property<Progress>({
   missing({ coordinator, isFinished, last }) {
     if (isFinished) return undefined;
     const because = 'The coordinator never reported the end of the job.';
-    return new Overdue({ nodes: [coordinator], must: 'finish the job', since: last ?? 'start' }, because);
+    const absent = { kind: 'output', pattern: { type: 'finished' } } as const;
+    return new Overdue({ nodes: [coordinator], must: 'finish the job', absent, since: last ?? 'start' }, because);
   },
 });
+
+const startsAgain = violationKind(
+  ({ node, task }: { node: NodeId; task: Task }) =>
+    `${node} starts ${task.phase} task ${task.index}, which has been started before.`,
+);
 
 export const noWastedWork = property<{ [task: string]: Ref }>({
   id: 'no-wasted-work',
@@ -241,18 +320,17 @@ export const noWastedWork = property<{ [task: string]: Ref }>({
   ...shuffle,
   kind: 'atMost',
   rule: 'Without faults and without backup tasks, each task runs once.',
-  cause: [cause({ text: why.repeatedTask })],
+  cause: [causeOf(startsAgain, why.repeatedTask)],
   goal: 'a reduce task runs',
   exercised: (started) => 'reduce task 0' in started,
   initial: () => ({}),
   on: {
     output(started, { node, value, ref }) {
       if (value.type !== 'map' && value.type !== 'reduce') return started;
-      const task = `${value.type} task ${value.index}`;
-      const first = entry(started, task, ref);
-      return first === ref
-        ? started
-        : new Violation({ facts: [first, ref] }, `${node} starts ${task}, which has been started before.`);
+      const first = entry(started, `${value.type} task ${value.index}`, ref);
+      if (first === ref) return started;
+      const task = { phase: value.type, index: value.index };
+      return new Violation({ facts: [first, ref], subject: { kind: 'output' } }, startsAgain({ node, task }));
     },
   },
 });
@@ -262,8 +340,13 @@ export const tasksInParallel: Rule = {
   class: 'result',
   ...shuffle,
   rule: 'Without faults, all workers are kept busy.',
-  cause: [cause({ text: why.stalledJob })],
+  cause: [why.stalledJob],
 };
+
+/** For a script that waits for the end of the job. */
+export const finishesLate = violationKind(
+  ({ periods }: { periods: number }) => `The job did not finish within ${periods} periods.`,
+);
 
 export const backupsHelp: Rule = {
   id: 'backups-help',
@@ -272,7 +355,8 @@ export const backupsHelp: Rule = {
   lecture: 'tasks-that-run-twice',
   rule: 'With backup tasks, a slow worker does not hold up the job.',
   cause: [
-    cause({ saying: ['did not finish'], text: (run) => why.stalledJob(run) ?? why.noBackup(run) }),
+    causeOf(finishesLate, why.stalledJob),
+    causeOf(finishesLate, why.noBackup),
     // The comparison with and without backups has no run to examine.
     'When no task is waiting, an idle worker should get a copy of a running one, in both phases, and whichever ' +
       'finishes first should count.',

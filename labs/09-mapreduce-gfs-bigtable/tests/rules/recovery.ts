@@ -1,11 +1,12 @@
 /** The rules of parts C and D about what recovery costs, and that it ends. */
-import { type NodeId, Overdue, optionsAt, type Ref, type Rule, typed, Violation } from '#course';
-import * as why from '../causes/bigtable.ts';
+import { type NodeId, Overdue, optionsAt, type Ref, type Rule, typed, Violation, violationKind } from '#course';
+import * as why from '../causes/recovery.ts';
 import type { TabletTypes } from '../protocol.ts';
+import type { Operation } from '../worlds/tablet-clients.ts';
 import { applyChange, type Files, isChange } from './files.ts';
 import { showOperation } from './names.ts';
 
-const { cause, property } = typed<TabletTypes>();
+const { property } = typed<TabletTypes>();
 
 interface Replay {
   readonly most: number;
@@ -13,6 +14,8 @@ interface Replay {
   /** The last server to put up a fence, while it recovers: how many entries it has read from each log. */
   recovery: { readonly node: NodeId; readonly ref: Ref; read: [string, number][] } | null;
   generation: number;
+  /** The send of the last `read` that has reached the file system. */
+  lastRead: Ref;
   isExercised: boolean;
 }
 
@@ -23,7 +26,7 @@ export const replayBounded = property<Replay>({
   source: 'Bigtable §5.3, §5.4',
   lecture: '09b-chubby-and-bigtable/notes.md#compactions',
   rule: 'A recovery reads at most three memtables’ worth of log entries.',
-  cause: [cause({ text: why.longReplay })],
+  cause: [why.longReplay],
   goal: 'a server recovers a tablet that has a log',
   exercised: ({ isExercised }) => isExercised,
   initial: (context) => ({
@@ -31,11 +34,13 @@ export const replayBounded = property<Replay>({
     logs: [],
     recovery: null,
     generation: 0,
+    lastRead: 0,
     isExercised: false,
   }),
   on: {
     crash: (state, { node }) => (node === state.recovery?.node ? { ...state, recovery: null } : state),
-    deliver(state, { from, message, ref }) {
+    deliver(state, { from, message, sent, ref }) {
+      if (message.type === 'read') state.lastRead = sent;
       if (message.type === 'denied' && message.generation === state.generation) state.recovery = null;
       if (message.type === 'fence' && message.generation > state.generation) {
         state.generation = message.generation;
@@ -57,75 +62,107 @@ export const replayBounded = property<Replay>({
       const count = recovery.read.reduce((sum, [, it]) => sum + it, 0);
       if (count <= state.most) return state;
       const because = `${to} reads ${count} log entries in one recovery, but the limit is ${state.most}.`;
-      return new Violation({ facts: [recovery.ref, ref] }, because);
+      return new Violation({ facts: [recovery.ref, ref], subject: { kind: 'send', in: state.lastRead } }, because);
     },
   },
 });
 
-export const tablesBounded = property<{ readonly most: number; readonly files: Files; last: Ref }>({
+interface Tables {
+  readonly most: number;
+  readonly files: Files;
+  /** The last change of a file, and the send of the last `create` that has reached the file system. */
+  readonly last: Ref;
+  readonly lastCreate: Ref;
+}
+
+export const tablesBounded = property<Tables>({
   id: 'tables-bounded',
   class: 'cost',
   kind: 'atMost',
   source: 'Bigtable §5.4',
   lecture: '09b-chubby-and-bigtable/notes.md#compactions',
   rule: 'Without faults, an idle tablet has at most `tablesMax` SSTables.',
-  cause: [cause({ text: why.surplusTables })],
+  cause: [why.surplusTables],
   goal: 'an SSTable is created',
   exercised: ({ files }) => files.some(({ isImmutable }) => isImmutable),
-  initial: (context) => ({ most: optionsAt(context, 't1').tablesMax, files: [], last: 0 }),
+  initial: (context) => ({ most: optionsAt(context, 't1').tablesMax, files: [], last: 0, lastCreate: 0 }),
   on: {
+    deliver: (state, { message, sent }) => (message.type === 'create' ? { ...state, lastCreate: sent } : state),
     output(state, { value, ref }) {
       if (!isChange(value)) return state;
       applyChange(state.files, value);
       return { ...state, last: ref };
     },
   },
-  atEnd({ most, files, last }) {
+  atEnd({ most, files, last, lastCreate }) {
     const { length } = files.filter(({ isImmutable, records }) => isImmutable && records.some((it) => 'row' in it));
     return length > most
-      ? new Violation({ facts: [last] }, `There are ${length} SSTables, but the limit is ${most}.`)
+      ? new Violation(
+          { facts: [last], subject: { kind: 'send', in: lastCreate } },
+          `There are ${length} SSTables, but the limit is ${most}.`,
+        )
       : undefined;
   },
 });
 
-/** After healing, the workload repeats each request until it succeeds. The id `…-last3` is an attempt at step 3. */
-export function lastStepOf(id: string): number | undefined {
-  const step = /last(\d+)/.exec(id)?.[1];
-  return step === undefined ? undefined : Number(step);
+/** After healing, the workload repeats each operation until it succeeds. `…-last3` is an attempt at `last[3]`. */
+export function lastRoundIndexOf(id: string): number | undefined {
+  const index = /last(\d+)/.exec(id)?.[1];
+  return index === undefined ? undefined : Number(index);
 }
 
 interface Service {
-  step: number;
-  /** That step's first request, until one of its attempts succeeds. */
-  open: { readonly what: string; readonly ref: Ref } | null;
-  /** Who answered the `get`s of these steps. */
+  index: number;
+  /** That operation's first request, until one of its attempts succeeds. */
+  open: { readonly operation: Operation; readonly ref: Ref } | null;
+  /** Who answered the `get`s of the last round. */
   readonly readers: NodeId[];
 }
+
+/** The fields of the answer with which a server executes it. */
+export const executionOf = ({ type }: Operation) => ({ type: type === 'get' ? 'row' : 'ok' });
+
+const neverExecutes = violationKind(
+  ({ operation }: { operation: Operation }) =>
+    `The client kept asking, but no server executed its ${showOperation(operation)}.`,
+);
 
 const lastRound = (rule: Rule, { serversWanted }: { serversWanted: number }) =>
   property<Service>({
     ...rule,
     kind: 'eventually',
-    initial: () => ({ step: -1, open: null, readers: [] }),
+    initial: () => ({ index: -1, open: null, readers: [] }),
     on: {
       request(state, { request, ref }) {
-        const step = lastStepOf(request.id) ?? -1;
-        return step > state.step ? { ...state, step, open: { what: showOperation(request), ref } } : state;
+        const index = lastRoundIndexOf(request.id) ?? -1;
+        return index > state.index ? { ...state, index, open: { operation: request, ref } } : state;
       },
       output(state, { node, value }) {
-        if (isChange(value) || value.type === 'refused' || lastStepOf(value.id) !== state.step) return state;
+        if (isChange(value) || value.type === 'refused' || lastRoundIndexOf(value.id) !== state.index) return state;
         if (value.type === 'row' && !state.readers.includes(node)) state.readers.push(node);
         return { ...state, open: null };
       },
     },
     missing({ open, readers }) {
       if (open !== null) {
-        const because = `The client kept asking, but no server executed its ${open.what}.`;
-        return new Overdue({ nodes: [], must: `execute the ${open.what}`, since: open.ref }, because);
+        const { operation, ref } = open;
+        const absent = { kind: 'output', pattern: executionOf(operation) } as const;
+        return new Overdue(
+          { nodes: [], must: `execute the ${showOperation(operation)}`, absent, since: ref },
+          neverExecutes({ operation }),
+        );
       }
       if (readers.length >= serversWanted) return undefined;
       const because = `After the split, ${readers[0]} alone answered the gets for both halves.`;
-      return new Overdue({ nodes: [], must: 'take over the second tablet', since: 'last-fault' }, because);
+      return new Overdue(
+        {
+          nodes: [],
+          must: 'take over the second tablet',
+          absent: { kind: 'output', pattern: { type: 'row' } },
+          since: 'last-fault',
+        },
+        because,
+      );
     },
   });
 
@@ -136,7 +173,7 @@ export const tabletAvailable = lastRound(
     source: 'Bigtable §5.2',
     lecture: '09b-chubby-and-bigtable/notes.md#bigtable',
     rule: 'In the end, some server has the tablet and executes requests.',
-    cause: [cause({ text: why.stalledTablet })],
+    cause: [why.stalledTablet],
   },
   { serversWanted: 1 },
 );
@@ -148,7 +185,7 @@ export const splitCompletes = lastRound(
     source: 'Bigtable §5.2',
     lecture: '09b-chubby-and-bigtable/notes.md#bigtable',
     rule: 'In the end, the split is acknowledged, and two servers execute requests for its two halves.',
-    cause: [cause({ text: why.stalledTablet })],
+    cause: [why.stalledTablet],
   },
   { serversWanted: 2 },
 );

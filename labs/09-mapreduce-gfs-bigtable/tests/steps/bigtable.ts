@@ -1,44 +1,75 @@
 /** The checks of parts C and D. They run your servers with the real file system and Chubby. */
 import {
   type AnyProperty,
+  type Description,
+  filters,
   type Instruction,
   type Json,
   lessonStep,
   type MessageFilter,
-  type NestedScript,
+  type Script,
   script,
   times,
+  violationKind,
   withHint,
 } from '#course';
-import type { TabletOptions } from '../../messages.ts';
+import type { TabletOptions, TabletRequest } from '../../messages.ts';
 import * as lab from '../index.ts';
 import { fill } from '../public.suite.ts';
-import { crashAfter, DELAY, expect, may, never, wait } from './common.ts';
+import { DELAY, SOON } from './common.ts';
 
-const { ask, crash, delivered, hold, output, pause, release, releaseAll, resume, sends, sendsMatching, status } =
-  script;
-const { PERIOD, compact, get, put, reboot, remove, split } = lab;
+const {
+  ask,
+  crash,
+  crashInside,
+  delivered,
+  expect,
+  heal,
+  hold,
+  may,
+  never,
+  output,
+  pause,
+  reboot,
+  release,
+  resume,
+  sends,
+  sendsMatching,
+  status,
+  wait,
+} = script;
+const { PERIOD, compact, get, put, remove, split } = lab;
+
+const answersOtherwise = violationKind(
+  ({ node, operation, type }: { node: string; operation: TabletRequest; type: string }) => {
+    const row = 'row' in operation ? ` (row "${operation.row}")` : '';
+    return `${node} did not answer the ${operation.type} ${operation.id}${row} with \`${type}\`.`;
+  },
+);
 
 /** Numbers the requests of one check. */
 class Client {
   private count = 0;
 
   /** The server gets these requests in quick succession, and may answer in any way. */
-  asks(node: string, ...operations: lab.Operation[]): Instruction[] {
-    return operations.flatMap((it) => [ask(node, lab.requestOf(it, ++this.count)), wait(0.001)]);
+  asks(node: string, ...operations: lab.Operation[]): Script {
+    return operations.map((it) => [ask(node, lab.requestOf(it, ++this.count)), wait(0.001 * PERIOD)]);
   }
 
   /** The server must execute these requests, one after another. */
-  runs(node: string, ...operations: lab.Operation[]): Instruction[] {
-    return operations.flatMap((it) => this.gets(node, it, it.type === 'get' ? 'row' : 'ok'));
+  runs(node: string, ...operations: lab.Operation[]): Script {
+    return operations.map((it) => this.gets(node, it, it.type === 'get' ? 'row' : 'ok'));
   }
 
   /** The server must give this type of answer. */
-  gets(node: string, operation: lab.Operation, type: string): Instruction[] {
+  gets(node: string, operation: lab.Operation, type: string): Script {
     const request = lab.requestOf(operation, ++this.count);
-    const row = 'row' in request ? ` (row "${request.row}")` : '';
-    const sentence = `${node} did not answer the ${request.type} ${request.id}${row} with \`${type}\`.`;
-    return [ask(node, request), expect(output(node, { type, id: request.id }), sentence, 3), wait(0.5)];
+    const description = answersOtherwise({ node, operation: request, type });
+    return [
+      ask(node, request),
+      expect(output(node, { type, id: request.id }), 3 * PERIOD, description),
+      wait(0.5 * PERIOD),
+    ];
   }
 }
 
@@ -52,7 +83,7 @@ interface Setting {
 }
 
 /** t1 gets the lock first. With a `drift`, its clock is as slow as it may be. */
-function tablet(hint: string, script: (client: Client) => NestedScript, setting: Setting = {}) {
+function tablet(hint: string, script: (client: Client) => Script, setting: Setting = {}) {
   const { properties = [], filters = [], isSplit = false } = setting;
   const options = lab.tabletOptions(1, {
     memtableSize: 50,
@@ -70,7 +101,7 @@ function tablet(hint: string, script: (client: Client) => NestedScript, setting:
     protocol: (isSplit ? lab.partD : lab.partC).protocol,
     world: { plan: { nodes, network, until: 200 * PERIOD } },
     properties: [...(isSplit ? [lab.splitLinearizable] : lab.tabletSafety), ...properties],
-    script: script(new Client()).flat(),
+    script: script(new Client()),
   });
 }
 
@@ -83,27 +114,27 @@ const purging = { ...flushing, properties: [lab.compactionPurges] };
 const splitting = { options: { memtableSize: 4, tablesMax: 2 }, isSplit: true };
 const twoTablets = { options: { ...splitting.options, ...twoServers.options }, isSplit: true };
 
-const loads = wait(3.5);
-const reboots = [...reboot('t1'), loads];
+const loads = wait(3.5 * PERIOD);
+const reboots = [reboot('t1'), loads];
 const acquires = sends('t1', 'chubby', { type: 'acquire' });
 const grantsT2 = sendsMatching({ to: 't2', type: 'granted' });
 const holdCalls = hold({ from: 't1', to: 'gfs' });
 const holdReplies = hold({ from: 'gfs', to: 't1' });
 const lockMoves = [
   hold({ from: 't1', to: 'chubby' }),
-  expect(grantsT2, 't2 did not get the lock that t1 had lost.', 20),
+  expect(grantsT2, 20 * PERIOD, 't2 did not get the lock that t1 had lost.'),
 ];
 const adopts = expect(
-  status('t2', (it) => Object(it).tablet === 'right'),
+  status('t2', { tablet: 'right' }),
+  12 * PERIOD,
   'The tablet has split, but the idle server t2 did not load `right`.',
-  12,
 );
 
 /** Puts to this many columns of row "a", so that one get shows whether any is lost. */
 const columns = (count: number) => times(count, (i) => put('a', `c${i}`));
 
 /** After `before` puts, t1 crashes at each point in turn of handling the reply to one more. A get follows `then`. */
-const crashesInFlush = (hint: string, before: number, setting: Setting, then: (c: Client) => NestedScript = () => []) =>
+const crashesInFlush = (hint: string, before: number, setting: Setting, then: (c: Client) => Script = () => []) =>
   times(4, (i) =>
     tablet(
       hint,
@@ -112,12 +143,12 @@ const crashesInFlush = (hint: string, before: number, setting: Setting, then: (c
         c.runs('t1', ...columns(before)),
         holdReplies,
         c.asks('t1', put('a', 'x')),
-        may(sendsMatching({ type: 'reply' })),
-        crashAfter('t1', i + 1),
-        releaseAll,
-        wait(1),
+        may(sendsMatching({ type: 'reply' }), SOON),
+        crashInside('t1', i + 1),
+        heal('late'),
+        wait(PERIOD),
         reboots,
-        ...then(c),
+        then(c),
         c.runs('t1', get('a')),
       ],
       setting,
@@ -125,7 +156,7 @@ const crashesInFlush = (hint: string, before: number, setting: Setting, then: (c
   );
 
 /** What t1 reads is in the directory that it has fenced. */
-function readsBehindFence(): NestedScript {
+function readsBehindFence(): Script {
   const directoryOf = (message: Json): string => Object(message).file.split('/')[0];
   let fenced = '';
   const isFirstFence = (message: Json) => {
@@ -135,48 +166,61 @@ function readsBehindFence(): NestedScript {
   return [
     expect(
       sendsMatching({ to: 'gfs', type: 'fence', where: isFirstFence }),
+      3 * PERIOD,
       't1 was granted generation 1, but sent no `fence` with it.',
-      3,
     ),
     expect(
       sendsMatching({ to: 'gfs', type: ['read', 'list'], where: (it) => directoryOf(it) === fenced }),
+      SOON,
       't1 read nothing in the directory that it had fenced.',
     ),
   ];
 }
 
 /** t1 is asked for a row that its successor has just changed. */
-const staleGet = (c: Client) => [wait(0.8), ...c.runs('t2', put('a', 'x')), ...c.asks('t1', get('a')), wait(2)];
+const staleGet = (c: Client) => [
+  wait(0.8 * PERIOD),
+  c.runs('t2', put('a', 'x')),
+  c.asks('t1', get('a')),
+  wait(2 * PERIOD),
+];
 
 const hasRecordWith = (text: string) => (value: Json) =>
   JSON.stringify(Object(value).records ?? []).includes(`"${text}"`);
 
 /** A table with this value has been created at any time so far, or is created soon. */
-function hasTableWith(value: string, sentence: string): Instruction {
+function hasTableWith(value: string, description: Description): Instruction {
   const where = (change: Json) => Object(change).type === 'created' && hasRecordWith(value)(change);
-  return {
-    kind: 'expect',
-    what: { kind: 'output', node: 'gfs', where },
-    within: 3 * PERIOD,
-    mayBeEarly: true,
-    description: sentence,
-  };
+  return expect({ kind: 'output', node: 'gfs', where }, 3 * PERIOD, description, { mayBeEarly: true });
 }
+
+/** A row above the split, which the picture then shows in full. */
+type UpperRow = { readonly row: string };
+
+const splitsWithoutRow = violationKind(
+  ({ row }: UpperRow) => `t1 split at row "m", but created no table with the value of row "${row}".`,
+);
+const splitsWithoutPut = violationKind(
+  ({ row }: UpperRow) => `A put to row "${row}" was in flight when the split began, and no table has its value.`,
+);
+const writesAfterSplit = violationKind(
+  ({ row }: UpperRow) => `t1 accepted a put to row "${row}" after the split at row "m" had begun.`,
+);
 
 export const bigtable = [
   ...lessonStep('C1', 'Lock', 'tablet-server.ts', [
     tablet('Asking in every period', () => [
-      expect(acquires, 't1 did not ask Chubby for the lock.', 2.5),
+      expect(acquires, 2.5 * PERIOD, 't1 did not ask Chubby for the lock.'),
       times(3, () =>
-        expect(delivered({ type: 'extended' }), 't1 was granted the lock, but did not keep it alive.', 2.5),
+        expect(delivered({ type: 'extended' }), 2.5 * PERIOD, 't1 was granted the lock, but did not keep it alive.'),
       ),
     ]),
     tablet(
       'Asking in every period',
       () => [
-        never(grantsT2, 't2 was granted a lock while t1 should have been holding it.', 8),
+        never(grantsT2, 8 * PERIOD, 't2 was granted a lock while t1 should have been holding it.'),
         crash('t1'),
-        expect(grantsT2, 't1 died, but t2 did not get the lock.', 10),
+        expect(grantsT2, 10 * PERIOD, 't1 died, but t2 did not get the lock.'),
       ],
       twoServers,
     ),
@@ -185,9 +229,9 @@ export const bigtable = [
       () => [
         loads,
         pause('t1'),
-        wait(8),
+        wait(8 * PERIOD),
         resume('t1'),
-        expect(acquires, 't1 lost its lock during a pause, but did not ask for it again.', 5),
+        expect(acquires, 5 * PERIOD, 't1 lost its lock during a pause, but did not ask for it again.'),
       ],
       { options: { lease: 6 * PERIOD } },
     ),
@@ -195,30 +239,30 @@ export const bigtable = [
       'Mixing up generations',
       () => [
         holdCalls,
-        wait(5.1),
+        wait(5.1 * PERIOD),
         holdReplies,
         never(
           acquires,
+          6 * PERIOD,
           'Chubby was slow and granted the lock several times. t1 held the latest generation, but asked again.',
-          6,
         ),
-        expect(delivered({ type: 'extended' }), 't1 did not keep its latest generation alive.'),
+        expect(delivered({ type: 'extended' }), SOON, 't1 did not keep its latest generation alive.'),
       ],
-      { filters: [{ from: 'chubby', then: { kind: 'deliver', delay: 2.4 * PERIOD } }] },
+      { filters: [filters.delay({ from: 'chubby' }, 2.4 * PERIOD)] },
     ),
   ]),
   ...lessonStep('C2', 'Recover', 'tablet-server.ts', [
     tablet('The two calls', readsBehindFence),
-    // The first step takes whichever call comes first.
+    // The first instruction takes whichever call comes first.
     tablet('Reading before fencing', () => [
-      may(sendsMatching({ type: ['fence', 'read'] }), 3),
-      never(sendsMatching({ type: 'fence', nth: 1 }), 't1 sent its fence only after it had begun to read.'),
+      may(sendsMatching({ type: ['fence', 'read'] }), 3 * PERIOD),
+      never(sendsMatching({ type: 'fence', nth: 1 }), SOON, 't1 sent its fence only after it had begun to read.'),
     ]),
     tablet('Waiting for a log that does not exist', () => [
       expect(
         status('t1', (it) => Object(it).tablet !== null),
+        4 * PERIOD,
         'The tablet is new, and `status.tablet` did not show that t1 had loaded it.',
-        4,
       ),
     ]),
     tablet(
@@ -226,12 +270,12 @@ export const bigtable = [
       () => [
         loads,
         pause('t1'),
-        wait(8),
+        wait(8 * PERIOD),
         resume('t1'),
         expect(
           sends('t1', 'gfs', { type: 'fence', generation: 2 }),
+          6 * PERIOD,
           't1 lost its lock, but sent no `fence` for its next generation.',
-          6,
         ),
       ],
       { options: { lease: 6 * PERIOD } },
@@ -243,7 +287,11 @@ export const bigtable = [
         loads,
         holdCalls,
         c.asks('t1', write),
-        never(output('t1', { type: 'ok' }), `t1 acknowledged a ${write.type} that had not reached the file system.`),
+        never(
+          output('t1', { type: 'ok' }),
+          SOON,
+          `t1 acknowledged a ${write.type} that had not reached the file system.`,
+        ),
       ]),
     ),
     tablet('The path of a write', (c) => [loads, c.runs('t1', put('a', 'x'), remove('a'))]),
@@ -267,8 +315,12 @@ export const bigtable = [
     tablet('The path of a write', (c) => [
       loads,
       c.asks('t1', put('a', 'x'), put('a', 'y')),
-      expect(output('t1', { type: 'ok', id: 'c1' }), 't1 got two puts at once, and did not acknowledge the first.'),
-      wait(1),
+      expect(
+        output('t1', { type: 'ok', id: 'c1' }),
+        SOON,
+        't1 got two puts at once, and did not acknowledge the first.',
+      ),
+      wait(PERIOD),
       c.runs('t1', get('a')),
     ]),
     tablet('Applying a write before it is logged', (c) => [
@@ -277,6 +329,7 @@ export const bigtable = [
       c.asks('t1', put('a', 'x'), get('a')),
       never(
         output('t1', { type: 'row', cells: [['x', 'v1']] }),
+        SOON,
         't1 returned a value that had not reached the file system.',
       ),
     ]),
@@ -287,7 +340,7 @@ export const bigtable = [
       hold({ type: 'read' }),
       reboots,
       c.asks('t1', get('a')),
-      wait(1.5),
+      wait(1.5 * PERIOD),
     ]),
     tablet('Numbering from the start again', (c) => [
       loads,
@@ -303,7 +356,7 @@ export const bigtable = [
       'Writing a table',
       (c) => [
         loads,
-        ...columns(7).map((it) => [...c.asks('t1', it), wait(1.2)]),
+        columns(7).map((it) => [c.asks('t1', it), wait(1.2 * PERIOD)]),
         hasTableWith('v1', 'Two puts fill a memtable, but after seven, t1 had created no table with the first.'),
       ],
       flushing,
@@ -344,7 +397,7 @@ export const bigtable = [
         loads,
         c.runs('t1', put('a', 'x')),
         c.asks('t1', ...columns(2)),
-        wait(2),
+        wait(2 * PERIOD),
         reboots,
         c.runs('t1', get('a')),
       ],
@@ -359,14 +412,14 @@ export const bigtable = [
       'Writing a table',
       (c) => [
         loads,
-        ...['', ':', '/'].map((it) => c.runs('t1', put(`a${it}b`, 'c'), put('a', `b${it}c`), get(`a${it}b`), get('a'))),
+        ['', ':', '/'].map((it) => c.runs('t1', put(`a${it}b`, 'c'), put('a', `b${it}c`), get(`a${it}b`), get('a'))),
       ],
       flushing,
     ),
   ]),
   ...lessonStep('C5', 'Merge', 'tablet-server.ts', [
     ...[6, 8].map((count) =>
-      tablet('Staying within the limit', (c) => [loads, c.runs('t1', ...columns(count)), wait(2)], {
+      tablet('Staying within the limit', (c) => [loads, c.runs('t1', ...columns(count)), wait(2 * PERIOD)], {
         ...merging,
         properties: [lab.tablesBounded],
       }),
@@ -399,6 +452,7 @@ export const bigtable = [
         c.asks('t1', compact),
         never(
           output('t1', { type: 'ok' }),
+          SOON,
           't1 acknowledged a compaction before its calls had reached the file system.',
         ),
       ],
@@ -425,17 +479,32 @@ export const bigtable = [
     ),
   ]),
   ...lessonStep('C7', 'Step down', 'tablet-server.ts', [
-    tablet('Keeping track of the lease', (c) => [loads, lockMoves, wait(4), staleGet(c)], twoServers),
-    tablet('Keeping track of the lease', (c) => [wait(15), c.runs('t1', put('a', 'x'), get('a'))], twoServers),
+    tablet('Keeping track of the lease', (c) => [loads, lockMoves, wait(4 * PERIOD), staleGet(c)], twoServers),
+    tablet('Keeping track of the lease', (c) => [wait(15 * PERIOD), c.runs('t1', put('a', 'x'), get('a'))], twoServers),
     tablet('Overestimating the lease', (c) => [loads, lockMoves, staleGet(c)], slowClock),
     tablet(
       'Overestimating the lease',
-      (c) => [loads, hold({ from: 'chubby', to: 't1' }), wait(2), lockMoves, release({ from: 'chubby' }), staleGet(c)],
+      (c) => [
+        loads,
+        hold({ from: 'chubby', to: 't1' }),
+        wait(2 * PERIOD),
+        lockMoves,
+        release({ from: 'chubby' }),
+        staleGet(c),
+      ],
       twoServers,
     ),
     tablet(
       'Acknowledging a fenced write',
-      (c) => [loads, holdCalls, c.asks('t1', put('a', 'x')), lockMoves, wait(1), release({ to: 'gfs' }), wait(1)],
+      (c) => [
+        loads,
+        holdCalls,
+        c.asks('t1', put('a', 'x')),
+        lockMoves,
+        wait(PERIOD),
+        release({ to: 'gfs' }),
+        wait(PERIOD),
+      ],
       twoServers,
     ),
     tablet(
@@ -446,7 +515,7 @@ export const bigtable = [
         c.asks('t1', put('a', 'x')),
         lockMoves,
         release({ to: 'chubby' }),
-        wait(2),
+        wait(2 * PERIOD),
         c.runs('t2', get('a')),
       ],
       twoServers,
@@ -458,10 +527,10 @@ export const bigtable = [
         c.runs('t1', ...columns(2)),
         holdReplies,
         c.asks('t1', put('a', 'x')),
-        wait(1.2),
+        wait(1.2 * PERIOD),
         reboots,
-        releaseAll,
-        wait(2),
+        heal('late'),
+        wait(2 * PERIOD),
         c.runs('t1', get('a'), put('a', 'y'), get('a')),
       ],
       flushing,
@@ -471,26 +540,26 @@ export const bigtable = [
     ...[columns(8), times(8, () => remove('a'))].map((writes) =>
       tablet(
         'Accepting every write',
-        (c) => [loads, holdReplies, c.asks('t1', ...writes), wait(1), reboot('t1'), releaseAll, loads],
+        (c) => [loads, holdReplies, c.asks('t1', ...writes), wait(PERIOD), reboot('t1'), heal('late'), loads],
         bounded,
       ),
     ),
     tablet(
       'Counting the writes in flight',
-      (c) => [loads, c.asks('t1', ...columns(5)), wait(3), c.runs('t1', put('a', 'x'), get('a'))],
+      (c) => [loads, c.asks('t1', ...columns(5)), wait(3 * PERIOD), c.runs('t1', put('a', 'x'), get('a'))],
       flushing,
     ),
     tablet(
       'Not flushing after a recovery',
       (c) => [
         loads,
-        ...columns(8).map((it) => [
+        columns(8).map((it) => [
           holdReplies,
-          ...c.asks('t1', it),
-          wait(0.5),
-          ...reboot('t1'),
-          releaseAll,
-          wait(2.5),
+          c.asks('t1', it),
+          wait(0.5 * PERIOD),
+          reboot('t1'),
+          heal('late'),
+          wait(2.5 * PERIOD),
         ]),
       ],
       bounded,
@@ -503,7 +572,7 @@ export const bigtable = [
       (c) => [
         loads,
         c.runs('t1', put('z', 'x'), split),
-        hasTableWith('v1', 't1 split at row "m", but created no table with the value of row "z".'),
+        hasTableWith('v1', splitsWithoutRow({ row: 'z' })),
         c.runs('t1', split),
       ],
       splitting,
@@ -514,7 +583,7 @@ export const bigtable = [
         loads,
         hold({ to: 'gfs', where: hasRecordWith('split') }),
         c.asks('t1', split),
-        never(output('t1', { type: 'ok' }), 't1 acknowledged a split that was not stored yet.', 2),
+        never(output('t1', { type: 'ok' }), 2 * PERIOD, 't1 acknowledged a split that was not stored yet.'),
       ],
       splitting,
     ),
@@ -523,7 +592,7 @@ export const bigtable = [
       (c) => [
         loads,
         c.runs('t1', put('a', 'x'), split, get('a')),
-        ...[get('z'), put('m', 'x'), remove('z')].map((it) => c.gets('t1', it, 'refused')),
+        [get('z'), put('m', 'x'), remove('z')].map((it) => c.gets('t1', it, 'refused')),
         c.runs('t1', ...columns(4), compact),
         reboots,
         c.gets('t1', get('z'), 'refused'),
@@ -537,9 +606,9 @@ export const bigtable = [
       (c) => [
         loads,
         c.asks('t1', put('z', 'x'), split),
-        wait(1.5),
+        wait(1.5 * PERIOD),
         c.asks('t1', split),
-        hasTableWith('v1', 'A put to row "z" was in flight when the split began, and no table has its value.'),
+        hasTableWith('v1', splitsWithoutPut({ row: 'z' })),
       ],
       splitting,
     ),
@@ -548,11 +617,7 @@ export const bigtable = [
       (c) => [
         loads,
         c.asks('t1', split, put('z', 'x')),
-        never(
-          output('t1', { type: 'ok', id: 'c2' }),
-          't1 accepted a put to row "z" after the split at row "m" had begun.',
-          2,
-        ),
+        never(output('t1', { type: 'ok', id: 'c2' }), 2 * PERIOD, writesAfterSplit({ row: 'z' })),
       ],
       splitting,
     ),
@@ -564,11 +629,11 @@ export const bigtable = [
         holdReplies,
         c.asks('t1', split),
         pause('t1'),
-        wait(8),
+        wait(8 * PERIOD),
         resume('t1'),
-        wait(5),
-        releaseAll,
-        wait(2),
+        wait(5 * PERIOD),
+        heal('late'),
+        wait(2 * PERIOD),
         c.runs('t1', split),
       ],
       { ...splitting, options: { lease: 6 * PERIOD } },
@@ -579,8 +644,8 @@ export const bigtable = [
         loads,
         c.runs('t1', put('z', 'x')),
         c.asks('t1', split),
-        crashAfter('t1', 1),
-        wait(2),
+        crashInside('t1', 1),
+        wait(2 * PERIOD),
         reboots,
         c.runs('t1', split, get('a')),
       ],
@@ -591,10 +656,10 @@ export const bigtable = [
     tablet(
       'Finding the split',
       (c) => [
-        never(grantsT2, 't2 took a lock before the tablet had split.', 5),
+        never(grantsT2, 5 * PERIOD, 't2 took a lock before the tablet had split.'),
         c.runs('t1', split),
         adopts,
-        wait(1),
+        wait(PERIOD),
         c.runs('t2', put('z', 'x'), get('z')),
         c.runs('t1', put('a', 'x')),
       ],
@@ -608,7 +673,7 @@ export const bigtable = [
         c.runs('t1', put('m', 'x'), put('y', 'x'), ...columns(2), remove('y'), put('z', 'x'), split, compact),
         resume('t2'),
         adopts,
-        wait(1),
+        wait(PERIOD),
         c.runs('t2', get('m'), get('y'), get('z')),
       ],
       twoTablets,
@@ -619,14 +684,14 @@ export const bigtable = [
         loads,
         c.runs('t1', put('z', 'y'), put('z', 'x'), split),
         adopts,
-        wait(1),
+        wait(PERIOD),
         c.runs('t2', put('z', 'x'), get('z')),
       ],
       twoTablets,
     ),
     tablet(
       'Serving every row',
-      (c) => [loads, c.runs('t1', put('a', 'x'), split), adopts, wait(1), c.gets('t2', get('a'), 'refused')],
+      (c) => [loads, c.runs('t1', put('a', 'x'), split), adopts, wait(PERIOD), c.gets('t2', get('a'), 'refused')],
       twoTablets,
     ),
     tablet(
@@ -635,11 +700,11 @@ export const bigtable = [
         loads,
         c.runs('t1', put('z', 'x'), split),
         adopts,
-        wait(1),
+        wait(PERIOD),
         c.runs('t2', remove('z'), compact, put('z', 'y')),
         reboot('t2'),
         adopts,
-        wait(1),
+        wait(PERIOD),
         c.runs('t2', get('z')),
       ],
       twoTablets,
@@ -650,9 +715,9 @@ export const bigtable = [
         loads,
         c.runs('t1', put('z', 'x')),
         c.asks('t1', remove('z'), split),
-        wait(1.5),
+        wait(1.5 * PERIOD),
         c.runs('t1', split),
-        wait(10),
+        wait(10 * PERIOD),
         c.runs('t2', get('z')),
       ],
       twoTablets,
@@ -665,7 +730,7 @@ export const bigtable = [
         c.runs('t1', put('z', 'x'), compact, split, compact),
         resume('t2'),
         adopts,
-        wait(1),
+        wait(PERIOD),
         c.runs('t2', get('z')),
       ],
       twoTablets,
@@ -682,11 +747,11 @@ export const bigtable = [
         resume('t3'),
         crash('t1'),
         expect(
-          status('t3', (it) => Object(it).tablet === 'left'),
+          status('t3', { tablet: 'left' }),
+          15 * PERIOD,
           't1 died after the split, but the idle server t3 did not take over `left`.',
-          15,
         ),
-        wait(1),
+        wait(PERIOD),
         c.runs('t3', get('a')),
       ],
       { ...twoTablets, options: { ...twoTablets.options, servers: ['t1', 't2', 't3'] } },
@@ -698,14 +763,14 @@ export const bigtable = [
         pause('t2'),
         c.runs('t1', put('z', 'x'), split),
         resume('t2'),
-        may(sends('t2', 'chubby', { type: 'acquire', lock: 'right' }), 12),
+        may(sends('t2', 'chubby', { type: 'acquire', lock: 'right' }), 12 * PERIOD),
         hold({ to: 't2' }),
         reboot('t2'),
-        wait(0.2),
+        wait(0.2 * PERIOD),
         release({ from: 'chubby' }),
-        wait(0.2),
-        releaseAll,
-        wait(10),
+        wait(0.2 * PERIOD),
+        heal('late'),
+        wait(10 * PERIOD),
         c.runs('t2', get('z')),
       ],
       twoTablets,

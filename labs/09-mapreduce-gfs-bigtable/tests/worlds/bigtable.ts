@@ -18,7 +18,7 @@ import { partC, partD } from '../protocol.ts';
 import { deletionsKept, rowsLinearizable, splitLinearizable, writesLogged } from '../rules/bigtable.ts';
 import { replayBounded, splitCompletes, tabletAvailable } from '../rules/recovery.ts';
 import { promises } from './domain.ts';
-import { clockOf, healthy, PERIOD, sends, slow, someOf, stall } from './faults.ts';
+import { clockOf, healthy, isOfType, PERIOD, slow, someOf, stall } from './faults.ts';
 import { clientsOf, endsWith, get, type Load, type Operation, put, remove } from './tablet-clients.ts';
 
 export const tabletOptions = (servers: number, more: Partial<TabletOptions> = {}): TabletOptions => ({
@@ -134,7 +134,7 @@ function takeover(setting: Setting, nth: number, at: number, node: NodeId, load:
 }
 
 /** Every server restarts while replies are on their way to it. */
-function reboot({ sequence, servers, period }: Setting, at: number) {
+function rebootOfAll({ sequence, servers, period }: Setting, at: number) {
   const { pick } = sequence;
   return {
     faults: servers.map((node): Fault => ({ kind: 'crash', node, at, restartAfter: period / 10 })),
@@ -147,7 +147,7 @@ function reboot({ sequence, servers, period }: Setting, at: number) {
 
 /** Entries have a `row`, and manifests have a `redo`. */
 export const appendsWith = (field: 'row' | 'redo') => (it: Json) =>
-  sends('append')(it) && Object(it).records.some((record: object) => field in record);
+  isOfType('append')(it) && Object(it).records.some((record: object) => field in record);
 
 /** Whoever has the tablet crashes after every write that it sends to the log, and is back at once. */
 function crashLoop({ sequence, servers, period, rows, columns }: Setting, from: number, until: number) {
@@ -183,7 +183,7 @@ function splitLoad({ draw, sequence, rows, period, healAt }: Setting, split: Ope
 /** The lesson calls the first lock `left`. */
 const asksForSecondLock = (it: Json) => Object(it).type === 'acquire' && Object(it).lock !== 'left';
 
-const crashPoints = [...['create', 'remove', 'read', 'acquire'].map(sends), appendsWith('redo'), appendsWith('row')];
+const crashPoints = [...['create', 'remove', 'read', 'acquire'].map(isOfType), appendsWith('redo'), appendsWith('row')];
 
 /** The faults that are not timed to meet a split or a takeover. */
 function randomFaults({ draw, sequence, servers, period, lease, healAt }: Setting, focus: Focus) {
@@ -249,7 +249,7 @@ function tabletWorld(draw: Draw, focus: Focus): PlannedWorld {
   const hasReboot = focus !== 'takeovers' && oneIn(2);
   if (hasReboot) {
     const delay = draw.between(1.5, 3.5, 'reboot') + pick([0, 0, isSplit ? 4 : 0]);
-    const all = reboot(setting, splitsAt + period * delay);
+    const all = rebootOfAll(setting, splitsAt + period * delay);
     faults.push(...all.faults);
     filters.unshift(...all.filters);
   } else if (isSplit) {
@@ -310,7 +310,7 @@ const titles = {
   splits: 'the tablet splits under load, crashes and takeovers',
 };
 
-export const tabletStorm = (id: string, focus: Focus, seeds: number) =>
+export const tabletStorm = ({ id, focus, seeds }: { id: string; focus: Focus; seeds: number }) =>
   (focus === 'splits' ? partD : partC).storm({
     id,
     title: titles[focus],

@@ -1,5 +1,5 @@
 /** The faults that the storms of all parts share. */
-import type { Draw, DrawSequence, Json, MessageFilter, NodeId } from '#course';
+import { type Draw, type DrawSequence, filters, type Json, type MessageFilter, type NodeId } from '#course';
 
 /** The period of the scenarios, in ms. */
 export const PERIOD = 100;
@@ -14,18 +14,11 @@ export const someOf = (draw: Draw, nodes: readonly NodeId[], count: number, key:
   draw.shuffleBy(nodes, (node) => [key, node]).slice(0, count);
 
 /** A partition on reliable links: what is sent in this interval waits until its end. */
-export const stall = (link: Pick<MessageFilter, 'from' | 'to'>, at: number, length: number): MessageFilter => ({
-  ...link,
-  window: [at, at + length],
-  then: { kind: 'hold', until: at + length },
-});
+export const stall = (link: Pick<MessageFilter, 'from' | 'to'>, at: number, length: number): MessageFilter =>
+  filters.holdUntil({ ...link, window: [at, at + length] }, at + length);
 
 /** On reliable links, half of the messages of this type are slow, which holds up those behind them. */
-export const slow = (type: string, most: number): MessageFilter => ({
-  type,
-  chance: 0.5,
-  then: { kind: 'deliver', delay: [0, most] },
-});
+export const slow = (type: string, most: number): MessageFilter => filters.delay({ type, chance: 0.5 }, [0, most]);
 
 /** Every clock is as slow or as fast as it may be, or exact. The worst case for a lease is the most common. */
 export function clockOf({ pick, unusual }: DrawSequence, drift: number, role: 'holder' | 'grantor') {
@@ -35,4 +28,4 @@ export function clockOf({ pick, unusual }: DrawSequence, drift: number, role: 'h
   return { offset, rate: 1 + drift * pick([worst, worst, 0, -worst]) };
 }
 
-export const sends = (type: string) => (message: Json) => Object(message).type === type;
+export const isOfType = (type: string) => (message: Json) => Object(message).type === type;

@@ -19,7 +19,7 @@ import { LEASE } from '../liberties.ts';
 import { type Acknowledged, type GfsTypes, partB } from '../protocol.ts';
 import { clientsAnswered, completeReplicas, gfsSafety, reReplicated } from '../rules/gfs.ts';
 import { promises } from './domain.ts';
-import { clockOf, healthy, PERIOD, sends, someOf, stall } from './faults.ts';
+import { clockOf, healthy, isOfType, PERIOD, someOf, stall } from './faults.ts';
 
 const { workload, endsWhen } = typed<GfsTypes>();
 
@@ -153,14 +153,14 @@ function episode(setting: Setting, nth: number): Episode {
 
   const secondary = pick(chunkservers.filter((it) => it !== node));
   const later = at + draw.between(0, pick([period / 4, 2 * timeout]), 'second fault', nth);
-  const reboot: Fault = { kind: 'crash', node: 'm', at: later, restartAfter: period * pick([0.05, 1]) };
+  const masterReboot: Fault = { kind: 'crash', node: 'm', at: later, restartAfter: period * pick([0.05, 1]) };
   const faults = [silence(node, at)];
   const lastWritesReachAll = oneIn(3);
   if (!lastWritesReachAll) {
     const lead = 3 * period;
     faults.push({ kind: 'partition', at: Math.max(0, at - lead), for: lead + length, sides: [[node], [secondary]] });
   }
-  const secondFault = pick([null, reboot, silence(pick(chunkservers), later)]);
+  const secondFault = pick([null, masterReboot, silence(pick(chunkservers), later)]);
   if (secondFault !== null) faults.push(secondFault);
   return { at, faults, filters: [] };
 }
@@ -173,7 +173,7 @@ function crashesAtBadMoments(setting: Setting, machines: readonly NodeId[]): Fau
     shareOfRuns: 1,
     count: focus === 'leases' ? 1 : pick([1, 3]),
     among: [...machines, 'm'],
-    afterSend: ['newVersion', 'lease', 'clone', 'write', 'written'].map(sends),
+    afterSend: ['newVersion', 'lease', 'clone', 'write', 'written'].map(isOfType),
     wait: 2 * lease,
     duration: { oneOf: [period / 20, period / 2] },
   };
@@ -289,7 +289,7 @@ const titles = {
   repairs: 'chunkservers fall silent, and the messages that replace them are late or repeated',
 };
 
-export const gfsStorm = (id: string, focus: Focus, seeds: number) =>
+export const gfsStorm = ({ id, focus, seeds }: { id: string; focus: Focus; seeds: number }) =>
   partB.storm({
     id,
     title: titles[focus],

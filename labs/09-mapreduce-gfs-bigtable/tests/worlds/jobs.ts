@@ -17,9 +17,9 @@ export const wordsOf = (text: string): string[] => text.match(/[^ \t\n\v\f\r]+/g
 /** The output of one execution of a map task, by reduce task. */
 export function mapSplit({ kind, splits }: Job, index: number, execution: number, reduces: number): Pair[][] {
   const parts = Array.from({ length: reduces }, (): Pair[] => []);
-  for (const [place, word] of wordsOf(splits[index] ?? '').entries()) {
-    const key = kind === 'scatter' ? `k${hash(`${execution} ${place}`) % (3 * reduces)}` : word;
-    const value = { 'word-count': '1', 'inverted-index': `d${index}`, scatter: `d${index}:${place}` }[kind];
+  for (const [position, word] of wordsOf(splits[index] ?? '').entries()) {
+    const key = kind === 'scatter' ? `k${hash(`${execution} ${position}`) % (3 * reduces)}` : word;
+    const value = { 'word-count': '1', 'inverted-index': `d${index}`, scatter: `d${index}:${position}` }[kind];
     parts[reduceTaskOf(key, reduces)]?.push([key, value]);
   }
   return parts;
@@ -55,10 +55,10 @@ export const application = (job: Job, { workers, reduces }: Pick<JobOptions, 'wo
       if (call.type === 'finished' && !state.finished.includes(node)) state.finished.push(node);
       if (call.type !== 'map' && call.type !== 'reduce') return { state };
       // Each worker has its own numbers, so that they do not depend on what the others do.
-      const place = workers.indexOf(node);
-      const count = state.executions[place] ?? 0;
-      state.executions[place] = count + 1;
-      const execution = count * workers.length + place + 1;
+      const number = workers.indexOf(node);
+      const count = state.executions[number] ?? 0;
+      state.executions[number] = count + 1;
+      const execution = count * workers.length + number + 1;
       const after = time(node, { phase: call.type, index: call.index }, execution);
       return { state, requests: [{ node, after, isWork: true, request: execute(job, reduces, call, execution) }] };
     },

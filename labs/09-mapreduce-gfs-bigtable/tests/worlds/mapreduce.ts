@@ -16,7 +16,7 @@ import type { JobOptions } from '../../messages.ts';
 import { type Job, type JobTypes, partA } from '../protocol.ts';
 import { jobFinishes, jobSafety, keysSorted } from '../rules/mapreduce.ts';
 import { promises } from './domain.ts';
-import { healthy, PERIOD, sends, slow, someOf, stall } from './faults.ts';
+import { healthy, isOfType, PERIOD, slow, someOf, stall } from './faults.ts';
 import { type Application, application, type Duration, reduceTaskOf, wordsOf } from './jobs.ts';
 
 export const jobOptions = (job: Job, workers: number, more: Partial<JobOptions> = {}): JobOptions => ({
@@ -69,9 +69,9 @@ const ORDINARY_WORDS = ['the', 'a', 'map', 'of', 'key'];
 
 /** Lets the shrinker replace each unusual word with one that goes to the same reduce task. */
 const wordsFor = (draw: Draw, reduces: number): string[] =>
-  WORDS.map((word, place) => {
+  WORDS.map((word, index) => {
     if (ORDINARY_WORDS.includes(word)) return word;
-    let number = place;
+    let number = index;
     while (reduceTaskOf(`word${number}`, reduces) !== reduceTaskOf(word, reduces)) number += WORDS.length;
     return draw.unusual('word', word, `word${number}`);
   });
@@ -79,7 +79,7 @@ const wordsFor = (draw: Draw, reduces: number): string[] =>
 export const textOf = (draw: Draw, splits: number, length: number, words = WORDS): string[] =>
   times(splits, (m) => times(draw.integer(0, length, 'words', m), (i) => draw.pick(words, 'word', m, i)).join(' '));
 
-export const reportsOutput = (message: Json) => sends('heartbeat')(message) && Object(message).maps.length > 0;
+export const reportsOutput = (message: Json) => isOfType('heartbeat')(message) && Object(message).maps.length > 0;
 
 /** In `shuffles`, few workers share many reduce tasks, and map output is slow to arrive or lost. */
 type Focus = 'small' | 'large' | 'shuffles';
@@ -109,7 +109,7 @@ function jobFaults({ draw, sequence: { pick, integer }, focus, longest, healAt, 
     shareOfRuns: 1,
     count: pick([1, 2, 4]),
     among: workers,
-    afterSend: [...['append', 'append', 'rename', 'part', 'fetch'].map(sends), reportsOutput, reportsOutput],
+    afterSend: [...['append', 'append', 'rename', 'part', 'fetch'].map(isOfType), reportsOutput, reportsOutput],
     wait: 3 * longest + timeout,
     duration: { oneOf: [period / 20, period, 2 * timeout] },
   };
@@ -127,7 +127,7 @@ function jobFaults({ draw, sequence: { pick, integer }, focus, longest, healAt, 
 
   // A worker crashes as it commits and is given up on. The reply reaches it during one of its next tasks.
   const unlucky = someOf(draw, workers, integer(0, 1), 'unlucky');
-  const aim = { afterSend: sends('rename'), waitMs: healAt, restartAfter: timeout * pick([0.1, 1.6, 1.6]) };
+  const aim = { afterSend: isOfType('rename'), waitMs: healAt, restartAfter: timeout * pick([0.1, 1.6, 1.6]) };
   const commits = unlucky.map((node): Fault => ({ kind: 'crash', node, at: healAt * pick([0, 0.3]), ...aim }));
   const delay = [aim.restartAfter, aim.restartAfter + 2 * longest + 3 * period] as const;
   const replies = unlucky.map((to) => ({ from: 'gfs', to, then: { kind: 'deliver', delay } }) as const);
@@ -188,7 +188,7 @@ function jobWorld(draw: Draw, focus: Focus): PlannedWorld {
   };
 }
 
-export const jobStorm = (id: string, focus: Focus, seeds: number) =>
+export const jobStorm = ({ id, focus, seeds }: { id: string; focus: Focus; seeds: number }) =>
   partA.storm({
     id,
     title:

@@ -2,7 +2,7 @@
  * The small worlds that the model checks and the playground's challenges explore. Timers fire at any time in them,
  * so they judge only what must hold under any timing.
  */
-import { entry, type Json, type NodeId, type RequestPlan, script, typed } from '#course';
+import { entry, type Json, type NodeId, type RequestPlan, type Script, script, typed } from '#course';
 import type { GfsMessage, Of, TabletMessage } from '../../messages.ts';
 import { LEASE } from '../liberties.ts';
 import type { GfsTypes, Job, JobTypes, TabletTypes } from '../protocol.ts';
@@ -13,6 +13,8 @@ import { gfsNodes, gfsOptions } from './gfs.ts';
 import { application } from './jobs.ts';
 import { jobNodes, jobOptions } from './mapreduce.ts';
 import { type Operation, requestOf } from './tablet-clients.ts';
+
+const { ask, assume, delivered, end, heal, hold, may, never, output, reboot, release, sends, wait } = script;
 
 type Counts = { [what: string]: number };
 
@@ -57,13 +59,13 @@ const copying: ScriptedStep[] = [
   { version: 2, reported: ['s3'], sends: ['s2', 's3'].map((it) => to(it, { type: 'newVersion', version: 3 })) },
 ];
 
-const withScriptedMaster = (script: readonly ScriptedStep[], options = gfsOptions(3, 2)) => [
+const withScriptedMaster = (steps: readonly ScriptedStep[], options = gfsOptions(3, 2)) => [
   ...gfsNodes(options, []).filter(({ role }) => role === 'chunkserver'),
-  { id: 'm', role: 'scripted', options: { steps: script.map((it) => ({ ...it })) } },
+  { id: 'm', role: 'scripted', options: { steps: steps.map((it) => ({ ...it })) } },
 ];
 
 /**
- * A correct master gives up on the primary s1, and replaces it with s3. The messages of each step may arrive at any
+ * A correct master gives up on the primary s1, and replaces it with s3. The messages of each entry may arrive at any
  * time. As in the paper, the new lease has a version of its own, because a student's chunkserver may rely on that.
  */
 const replacing: ScriptedStep[] = [
@@ -98,14 +100,10 @@ export const replacedPrimary = {
 
 const MOMENT = PERIOD / 50;
 
-const masterSends = (node: NodeId, message: GfsMessage) => script.ask('m', { type: 'send', ...to(node, message) });
+const masterSends = (node: NodeId, message: GfsMessage) => ask('m', { type: 'send', ...to(node, message) });
 const writeOf = (id: string) => ({ type: 'write', where: (message: Json) => Object(message).record.id === id });
 const reportsLastVersion = (node: NodeId) =>
-  script.assume(
-    script.sends(node, 'm', { type: 'heartbeat', version: 3 }),
-    20 * PERIOD,
-    `${node} never reported version 3.`,
-  );
+  assume(sends(node, 'm', { type: 'heartbeat', version: 3 }), 20 * PERIOD, `${node} never reported version 3.`);
 
 /**
  * The same replacement on a clock, for the liberty `interrupts-lease`. The write of a arrives during the old lease, and
@@ -121,32 +119,31 @@ export const versionDuringLease = {
     },
   },
   script: [
-    script.hold({ type: 'write' }),
-    script.wait(MOMENT),
+    hold({ type: 'write' }),
+    wait(MOMENT),
     masterSends('s1', lease(1, 's2')),
-    ...['a', 'b'].flatMap((id) => [script.wait(MOMENT), masterSends('s1', append(id))]),
+    ['a', 'b'].map((id) => [wait(MOMENT), masterSends('s1', append(id))]),
     masterSends('s2', { type: 'newVersion', version: 2 }),
-    script.wait(LEASE / 2),
-    script.release(writeOf('a')),
-    script.wait(LEASE / 2),
+    wait(LEASE / 2),
+    release(writeOf('a')),
+    wait(LEASE / 2),
     masterSends('s2', { type: 'newVersion', version: 2 }),
-    script.may(script.delivered({ type: 'copy' }), 3 * PERIOD),
-    script.releaseAll,
+    may(delivered({ type: 'copy' }), 3 * PERIOD),
+    heal('late'),
     reportsLastVersion('s2'),
     reportsLastVersion('s3'),
-    script.wait(MOMENT),
+    wait(MOMENT),
     masterSends('s2', lease(3, 's3')),
     // A replica is judged when its status appears.
-    script.wait(MOMENT),
-    script.crash('s3'),
-    script.restart('s3'),
-    script.never(
-      script.output('m', { id: 'b' }),
+    wait(MOMENT),
+    reboot('s3'),
+    never(
+      output('m', { id: 'b' }),
       PERIOD,
       's1 acknowledged record "b" after its secondary, s2, had reported version 3.',
     ),
-    { kind: 'end' },
-  ],
+    end(),
+  ] satisfies Script,
 } as const;
 
 interface Locks {

@@ -15,10 +15,10 @@ export const remove = (row: string): Operation => ({ type: 'delete', row });
 export const compact: Operation = { type: 'compact' };
 export const split: Operation = { type: 'split', row: 'm' };
 
-/** The nth request of a run. `step`: see `lastStepOf`. */
-export function requestOf(operation: Operation, nth: number, step?: number): TabletRequest {
+/** The nth request of a run. `index`: see `lastRoundIndexOf`. */
+export function requestOf(operation: Operation, nth: number, index?: number): TabletRequest {
   const prefix = operation.type === 'compact' || operation.type === 'split' ? operation.type : 'c';
-  const id = `${prefix}${nth}${step === undefined ? '' : `-last${step}`}`;
+  const id = `${prefix}${nth}${index === undefined ? '' : `-last${index}`}`;
   // One value is empty, for a program that takes an empty value for a missing one.
   return operation.type === 'put' ? { ...operation, id, value: nth === 9 ? '' : `v${nth}` } : { ...operation, id };
 }
@@ -32,7 +32,7 @@ export interface Load {
 }
 
 /** `hops`: how many more servers to try if this one refuses; −1 for a request to a former server. */
-type Attempt = { readonly operation: Operation; readonly step?: number; readonly hops: number };
+type Attempt = { readonly operation: Operation; readonly index?: number; readonly hops: number };
 
 interface Clients {
   /** By row: the server that the clients try first. */
@@ -42,7 +42,7 @@ interface Clients {
   /** The servers that have ever executed a request. */
   readonly served: Set<NodeId>;
   /** An index into `last`. */
-  readonly step: number;
+  readonly index: number;
 }
 
 /** With `draw`, clients sometimes try another server, and follow a write with a get or a delete at former servers. */
@@ -52,28 +52,28 @@ export function clientsOf(draw: Draw | undefined, { servers, period }: TabletOpt
   const after = (node: NodeId) => servers[(servers.indexOf(node) + 1) % servers.length] as NodeId;
   const cached = ({ cache }: Clients, operation: Operation) => cache.get(rowOf(operation)) ?? 't1';
   const send = ({ attempts }: Clients, node: NodeId, attempt: Attempt) => {
-    const request = requestOf(attempt.operation, attempts.size + 1, attempt.step);
+    const request = requestOf(attempt.operation, attempts.size + 1, attempt.index);
     attempts.set(request.id, attempt);
-    return { node, request, after: period / 100, optional: attempt.step === undefined };
+    return { node, request, after: period / 100, optional: attempt.index === undefined };
   };
   const ask = (state: Clients, node: NodeId, attempt: Attempt) => {
     state.cache.set(rowOf(attempt.operation), node);
     return { state, requests: [send(state, node, attempt)] };
   };
   const askLast = (state: Clients, { isRetry }: { isRetry: boolean }) => {
-    const { step } = state;
-    const operation = last[step];
+    const { index } = state;
+    const operation = last[index];
     if (operation === undefined) return { state };
     const node = isRetry ? after(cached(state, operation)) : cached(state, operation);
-    return { ...ask(state, node, { operation, step, hops }), wake: [{ after: 4 * period, key: `retry ${step}` }] };
+    return { ...ask(state, node, { operation, index, hops }), wake: [{ after: 4 * period, key: `retry ${index}` }] };
   };
   return workload<Clients>({
     init: () => ({
-      state: { cache: new Map(), attempts: new Map(), served: new Set(), step: 0 },
+      state: { cache: new Map(), attempts: new Map(), served: new Set(), index: 0 },
       wake: [...timed.map(({ at }, i) => ({ after: at, key: `${i}` })), { after: lastAt, key: 'last' }],
     }),
     onTime(state, key) {
-      if (key === 'last' || key === `retry ${state.step}`) return askLast(state, { isRetry: key !== 'last' });
+      if (key === 'last' || key === `retry ${state.index}`) return askLast(state, { isRetry: key !== 'last' });
       const { operation, node } = timed[Number(key)] ?? {};
       if (operation === undefined) return { state };
       const usual = cached(state, operation);
@@ -85,12 +85,12 @@ export function clientsOf(draw: Draw | undefined, { servers, period }: TabletOpt
       const attempt = isChange(output) ? undefined : state.attempts.get(output.id);
       if (isChange(output) || attempt === undefined) return { state };
       state.attempts.set(output.id, undefined);
-      const { operation, step } = attempt;
+      const { operation, index } = attempt;
       if (output.type === 'refused')
         return attempt.hops > 0 ? ask(state, after(node), { ...attempt, hops: attempt.hops - 1 }) : { state };
       state.served.add(node);
-      if (step === state.step) return askLast({ ...state, step: step + 1 }, { isRetry: false });
-      if (!draw || step !== undefined || (operation.type !== 'put' && operation.type !== 'delete')) return { state };
+      if (index === state.index) return askLast({ ...state, index: index + 1 }, { isRetry: false });
+      if (!draw || index !== undefined || (operation.type !== 'put' && operation.type !== 'delete')) return { state };
       const former = [...state.served].filter((it) => it !== node);
       const isDeleted = attempt.hops >= 0 && draw.happens(0.4, 'deletes', output.id);
       const probe = { operation: (isDeleted ? remove : get)(operation.row), hops: -1 };
@@ -100,4 +100,4 @@ export function clientsOf(draw: Draw | undefined, { servers, period }: TabletOpt
 }
 
 export const endsWith = ({ last }: Load, linger: number) =>
-  endsWhen<Clients>({ holds: (_, { step }) => step >= last.length, for: linger });
+  endsWhen<Clients>({ holds: (_, { index }) => index >= last.length, for: linger });

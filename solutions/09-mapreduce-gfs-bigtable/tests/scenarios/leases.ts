@@ -1,23 +1,23 @@
 /** Scenarios of part B that send appends to every replica just when a lease has ended. */
-import { type Fault, type MessageFilter, type NodeId, type RequestPlan, type Test, times, unscored } from '#course';
+import {
+  type Fault,
+  filters,
+  type MessageFilter,
+  type NodeId,
+  type Scenario,
+  type Test,
+  times,
+  unscored,
+} from '#course';
 import * as lab from '#lab/09-mapreduce-gfs-bigtable';
+import { probes } from '../storms/probes.ts';
 
 const { PERIOD } = lab;
-
-/** The scripted client `p` sends an append to each of these servers at each of these times. */
-export const probes = (moments: readonly number[], servers: readonly NodeId[]): RequestPlan[] =>
-  moments
-    .flatMap((at) => servers.map((to) => ({ at, to })))
-    .map(({ at, to }, i) => ({
-      at,
-      node: 'p',
-      request: { type: 'send', to, message: { type: 'append', record: { id: `p${i + 1}`, data: 'x' } } },
-    }));
 
 const options = lab.gfsOptions(3, 2, { lease: 12 * PERIOD, drift: 0.25 });
 const { lease, drift, replicas } = options;
 
-interface LeaseFaults {
+interface LeaseScenario extends Pick<Scenario, 'id' | 'title'> {
   readonly faults?: readonly Fault[];
   readonly filters?: readonly MessageFilter[];
   /** When the replicas are sent appends, in ms. */
@@ -25,7 +25,7 @@ interface LeaseFaults {
 }
 
 /** The master's clock is as fast as it may be, and all others are as slow. The run ends after the last moment. */
-function leaseScenario(id: string, title: string, { faults = [], filters = [], moments }: LeaseFaults) {
+function leaseScenario({ id, title, faults = [], filters = [], moments }: LeaseScenario) {
   const until = Math.max(...moments) + 4 * PERIOD;
   // A master may grant leases only on demand.
   const locates = times(Math.floor(until / (3 * PERIOD)), (i) => ({
@@ -64,28 +64,38 @@ const cutOff = (node: NodeId, at: number): Fault => ({
 const asLeaseEnds = (extendedAt: number) => times(4, (i) => extendedAt + lease - (i * PERIOD) / 3);
 
 export const leaseScenarios: readonly Test[] = [
-  leaseScenario('lease-ends', 'replicas with slow clocks are cut off, in turn, from a master with a fast one', {
+  leaseScenario({
+    id: 'lease-ends',
+    title: 'replicas with slow clocks are cut off, in turn, from a master with a fast one',
     faults: [cutOff('s1', START), cutOff('s2', SECOND_TURN)],
     moments: [START, SECOND_TURN].flatMap(asLeaseEnds),
   }),
-  leaseScenario('lease-forgotten', 'a master with a fast clock restarts, and no longer hears from one replica', {
+  leaseScenario({
+    id: 'lease-forgotten',
+    title: 'a master with a fast clock restarts, and no longer hears from one replica',
     faults: [cutOff('s1', JUST_EXTENDED), { kind: 'crash', node: 'm', at: JUST_EXTENDED, restartAfter: PERIOD / 20 }],
     moments: asLeaseEnds(JUST_EXTENDED),
   }),
-  leaseScenario('late-lease', 'heartbeats are lost, and any lease is held up until after it has run out', {
+  leaseScenario({
+    id: 'late-lease',
+    title: 'heartbeats are lost, and any lease is held up until after it has run out',
     filters: [
-      { type: 'lease', window: [START - 8 * PERIOD, LONG_AFTER], then: { kind: 'hold', until: LONG_AFTER } },
-      { type: 'heartbeat', window: [START, LONG_AFTER + lease], then: { kind: 'drop' } },
+      filters.holdUntil({ type: 'lease', window: [START - 8 * PERIOD, LONG_AFTER] }, LONG_AFTER),
+      filters.drop({ type: 'heartbeat', window: [START, LONG_AFTER + lease] }),
     ],
     moments: [LONG_AFTER + PERIOD / 2],
   }),
-  leaseScenario('paused-primary', 'appends arrive while the replicas are paused for longer than a lease', {
+  leaseScenario({
+    id: 'paused-primary',
+    title: 'appends arrive while the replicas are paused for longer than a lease',
     faults: replicas.map((node) => ({ kind: 'pause', node, at: START, for: lease + 4 * PERIOD })),
     moments: [START + PERIOD / 2, START + lease + 2 * PERIOD],
   }),
-  leaseScenario('lease-of-old-version', 'a replica dies, and appends arrive while every copy is lost', {
+  leaseScenario({
+    id: 'lease-of-old-version',
+    title: 'a replica dies, and appends arrive while every copy is lost',
     faults: [{ kind: 'crash', node: 's2', at: START }],
-    filters: [{ type: 'copy', then: { kind: 'drop' } }],
+    filters: [filters.drop({ type: 'copy' })],
     moments: times(4, (i) => START + (3 + 2 * i) * PERIOD),
   }),
 ];

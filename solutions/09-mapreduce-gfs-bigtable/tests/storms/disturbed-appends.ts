@@ -1,21 +1,8 @@
-/** Worlds of part B in which faults strike in the middle of a client's operation. */
-import {
-  askedOnce,
-  crashOf,
-  type Draw,
-  drawTwoDisturbances,
-  type Json,
-  type PlannedWorld,
-  type SingleRequest,
-  script,
-  times,
-  unscored,
-  withOldMessages,
-} from '#course';
+/** A storm of part B in which faults strike in the middle of a client's operation. */
+import { crashOf, type Draw, drawTwoDisturbances, type PlannedWorld, times, unscored, withOldMessages } from '#course';
 import * as lab from '#lab/09-mapreduce-gfs-bigtable';
-import { probes } from '../scenarios/leases.ts';
+import { probes } from './probes.ts';
 
-const { ask, crash, discard, expect, hold, output, releaseAll, restart, wait } = script;
 const { PERIOD } = lab;
 
 const DELAY = PERIOD / 20;
@@ -53,29 +40,3 @@ export const disturbedAppends = lab.partB.storm({
   properties: [...lab.gfsSafety, lab.clientsAnswered, lab.reReplicated].map(unscored),
   world: disturbedWorld,
 });
-
-const once = (id: string, title: string, request: Json): SingleRequest => ({
-  id,
-  title,
-  ask: [ask('c1', request), wait(PERIOD / 2)],
-  answer: [expect(output('c1', { id: 'b' }), 100 * PERIOD, `c1 did not answer the ${id} "b" within 100 periods.`)],
-});
-
-/** The client has cached the locations, and hears nothing from now on. */
-const stall = [...lab.appends('c1', 'a'), ...lab.reads('c1', 'r'), hold({ to: 'c1', from: ['s1', 's2', 's3'] })];
-const reconnect = [discard({}), releaseAll];
-
-const replacement = {
-  id: 'replacement',
-  title: 'a replica dies, and the master restarts',
-  stall,
-  change: [crash('s1'), crash('m'), wait(PERIOD), restart('m'), ...reconnect],
-};
-const requests = [once('append', 'an append', lab.append('b')), once('read', 'a read', { type: 'read', id: 'b' })];
-
-// The usual title says that the request is sent only once, but here the student's client sends it, and may retry.
-export const waitingOperations = requests.flatMap((request) =>
-  askedOnce([request], [replacement]).map(({ id, script }) =>
-    lab.chunkScenario(id, `a client is asked for ${request.title}, and has to wait while ${replacement.title}`, script),
-  ),
-);

@@ -1,20 +1,20 @@
-/** Worlds of part A with so few tasks that the same one is lost again and again, at any of its steps. */
-import { type Draw, drawFaults, type Fault, type Json, type PlannedWorld, times, unscored } from '#course';
+/** A storm of part A with so few tasks that the same one is lost again and again, at any of its stages. */
+import { type Draw, drawFaults, type Json, type PlannedWorld, times, unscored } from '#course';
 import * as lab from '#lab/09-mapreduce-gfs-bigtable';
 
-const { PERIOD, sends } = lab;
+const { PERIOD, isOfType } = lab;
 
 const runs = (phase: string) => (message: Json) => Object(message).running?.phase === phase;
 
 /** What a worker sends on the way from a map task to a committed reduce task. */
-const STEPS = {
+export const STAGES = {
   map: runs('map'),
   report: lab.reportsOutput,
-  fetch: sends('fetch'),
-  part: sends('part'),
+  fetch: isOfType('fetch'),
+  part: isOfType('part'),
   reduce: runs('reduce'),
-  append: sends('append'),
-  rename: sends('rename'),
+  append: isOfType('append'),
+  rename: isOfType('rename'),
 };
 
 function world(draw: Draw): PlannedWorld {
@@ -27,12 +27,12 @@ function world(draw: Draw): PlannedWorld {
   const time: lab.Duration = (_worker, _task, execution) => draw.between(1.1 * PERIOD, longest, 'run', execution);
   const healAt = 45 * PERIOD;
 
-  // The faults share a few steps, so whoever takes over a task is likely to be struck at the same one.
+  // The faults share a few stages, so whoever takes over a task is likely to be struck at the same one.
   const secondFaults = {
     shareOfRuns: 1,
     count: 2 * workers.length,
     among: workers,
-    triggers: times(pick([1, 2, 3]), () => pick(Object.values(STEPS))),
+    triggers: times(pick([1, 2, 3]), () => pick(Object.values(STAGES))),
     after: { oneOf: [0, 0, 10] },
     nthMax: workers.length,
     kinds: ['crash', 'crash', 'crash', 'pause'],
@@ -60,34 +60,4 @@ export const reExecutions = lab.partA.storm({
   seeds: 30,
   properties: [...lab.jobSafety.map(unscored), lab.jobFinishes],
   world,
-});
-
-const twoPages: lab.Job = { kind: 'inverted-index', splits: ['a b c d', 'c d e f'] };
-const threeWorkers = lab.jobOptions(twoPages, 3, { reduces: 1 });
-const calm = lab.calmJob(twoPages, threeWorkers, () => 2 * PERIOD, 400);
-
-/** How many periods each victim is down: two are back before anybody notices, one later, and two never. */
-const DOWN_FOR = [0.1, 1000, 8, 1000, 0.1];
-
-export const repeatedCrashes = Object.entries(STEPS).map(([name, trigger]) => {
-  const faults = DOWN_FOR.map(
-    (periods, i): Fault => ({
-      kind: 'triggered',
-      at: 0,
-      trigger,
-      nth: i + 1,
-      victim: 'sender',
-      among: threeWorkers.workers, // in some designs the coordinator commits the output, and it never crashes
-      fault: 'crash',
-      for: periods * PERIOD,
-    }),
-  );
-  return lab.partA.scenario({
-    id: `crashes-at-${name}`,
-    title: `up to five times, a worker crashes as it reaches its ${name} step`,
-    ownRule: lab.jobFinishes,
-    properties: [...lab.jobSafety.map(unscored), lab.jobFinishes],
-    world: { ...calm, plan: { ...calm.plan, faults } },
-    script: [],
-  });
 });

@@ -1,5 +1,5 @@
 /**
- * Worlds of parts C and D in which servers take turns, so the test knows who has the tablet. Each turn may be cut short
+ * Storms of parts C and D in which servers take turns, so the test knows who has the tablet. Each turn may be cut short
  * at any call to the file system: that call and all later ones arrive only after the next turn's fence.
  */
 import {
@@ -18,9 +18,9 @@ import type { TabletOptions } from '../../../../labs/09-mapreduce-gfs-bigtable/m
 
 const { PERIOD, compact, get, put, remove, split } = lab;
 
-type Match = Pick<MessageFilter, 'from' | 'type' | 'nth' | 'where'>;
+export type Match = Pick<MessageFilter, 'from' | 'type' | 'nth' | 'where'>;
 
-interface Turn {
+export interface Turn {
   /** Only these run. None of them ran in the turn before. */
   readonly servers: readonly NodeId[];
   /** Each server gets every operation. Those of one batch are in flight together. */
@@ -36,8 +36,8 @@ const RECOVERY = 3.5 * PERIOD;
 const BATCH = 0.4 * PERIOD;
 
 /** What a server sends during a recovery, which may also write out the log that it has read. */
-const RECOVERY_STEPS = [
-  ...['fence', 'read', 'create', 'create', 'remove'].map(lab.sends),
+const RECOVERY_CALLS = [
+  ...['fence', 'read', 'create', 'create', 'remove'].map(lab.isOfType),
   lab.appendsWith('redo'),
   lab.appendsWith('redo'),
 ];
@@ -47,7 +47,7 @@ function crashesInRecoveries(draw: Draw, { servers }: TabletOptions, starts: rea
   const secondFaults = {
     shareOfRuns: 1,
     count: 2 * starts.length,
-    triggers: RECOVERY_STEPS,
+    triggers: RECOVERY_CALLS,
     after: { oneOf: starts },
     nthMax: 2,
     kinds: ['crash'],
@@ -58,7 +58,7 @@ function crashesInRecoveries(draw: Draw, { servers }: TabletOptions, starts: rea
 }
 
 /** With `draw`, servers also crash during their recoveries. */
-function worldOf(
+export function worldOf(
   options: TabletOptions,
   turns: readonly Turn[],
   last: readonly lab.Operation[],
@@ -114,8 +114,8 @@ function worldOf(
   };
 }
 
-/** The steps of a flush, a compaction or a split. The first three leave a long log behind. */
-const WORK_CUTS = {
+/** The stages of a flush, a compaction or a split. The first three leave a long log behind. */
+export const WORK_CUTS = {
   reply: { from: 'gfs' },
   table: { type: 'create' },
   manifest: { where: lab.appendsWith('redo') },
@@ -142,7 +142,7 @@ function work({ pick, oneIn, integer }: DrawSequence, size: number, rows: readon
 }
 
 /** One row on each side of the split. */
-const ROWS = ['a', 'z'];
+export const ROWS = ['a', 'z'];
 
 function recoveriesWorld(draw: Draw, { isSplit }: { isSplit: boolean }): PlannedWorld {
   const sequence = draw.sequence('turns');
@@ -183,115 +183,4 @@ export const splitRecoveries = lab.partD.storm({
   seeds: 30,
   properties: [unscored(lab.splitLinearizable), lab.splitCompletes],
   world: (draw) => recoveriesWorld(draw, { isSplit: true }),
-});
-
-const replayScenario = (id: string, title: string, options: TabletOptions, turns: readonly Turn[]) =>
-  lab.partC.scenario({
-    id,
-    title,
-    ownRule: lab.tabletAvailable,
-    properties: [...lab.tabletSafety.map(unscored), lab.tabletAvailable],
-    world: worldOf(options, turns, ROWS.map(get)),
-    script: [],
-  });
-
-const CHANGES = ['create', 'append', 'remove', 'rename'];
-
-/** The steps of a recovery that writes, perhaps in several pieces. */
-const RECOVERY_CUTS: readonly Match[] = [
-  { type: 'read', nth: 2 },
-  { type: 'create' },
-  { type: ['append', 'rename'] },
-  { type: ['remove', 'rename'] },
-  { type: 'create', nth: 2 },
-  { type: 'append', nth: 2 },
-  { type: CHANGES, nth: 2 },
-  { type: CHANGES, nth: 3 },
-];
-
-/** For each step of a recovery: t1 leaves the longest log that it accepts, and t2 gets as far as that step. */
-function everyReplayCut(name: keyof typeof WORK_CUTS, memtableSize: number, tablesMax: number) {
-  const turns = RECOVERY_CUTS.flatMap((match): Turn[] => {
-    const batches = [
-      ROWS.map(get),
-      [put('z', 'x')],
-      [compact], // so that the memtable is empty
-      ...times(2 * memtableSize - 2, (i) => [put('a', `c${i}`)]),
-      [remove('z')],
-      times(memtableSize + 1, (i) => put('a', `c${2 * i}`)),
-    ];
-    return [
-      { servers: ['t1'], batches, cut: { match: WORK_CUTS[name], batch: batches.length - 1 } },
-      { servers: ['t2'], batches: [[get('a')], [put('a', 'first')]], cut: { match } },
-    ];
-  });
-  const title =
-    `a server is stopped in a burst of puts, if it gets to its next ${name}, ` +
-    'and its successor at each step of a recovery in turn';
-  return replayScenario(`replays-without-${name}`, title, lab.tabletOptions(2, { memtableSize, tablesMax }), turns);
-}
-
-export const interruptedReplays = [
-  replayScenario(
-    'interrupted-replay',
-    'a server is stopped at its first table, and its successor at its second, if they write any',
-    lab.tabletOptions(2),
-    [
-      {
-        servers: ['t1'],
-        batches: [[put('a', 'x')], [put('a', 'y'), put('a', 'z')]],
-        cut: { match: { type: 'create' } },
-      },
-      { servers: ['t2'], batches: [], cut: { match: { type: 'create', nth: 2 } } },
-    ],
-  ),
-  everyReplayCut('reply', 2, 3),
-  everyReplayCut('table', 3, 4),
-  everyReplayCut('manifest', 2, 2),
-  everyReplayCut('removal', 2, 2),
-];
-
-const inOrder = (...operations: lab.Operation[]) => operations.map((it) => [it]);
-
-const SPLIT_CUTS = {
-  ...WORK_CUTS,
-  'second table': { type: 'create', nth: 2 },
-  'second append': { type: 'append', nth: 2 },
-  'third append': { type: 'append', nth: 3 },
-};
-
-/** Whatever the two attempts leave behind is out of date by the time of the third. */
-export const interruptedSplits = Object.entries(SPLIT_CUTS).map(([name, match]) => {
-  const attempt = { batches: [[split], [], []], cut: { match, batch: 0 } };
-  const turns: Turn[] = [
-    { servers: ['t1'], batches: inOrder(put('a', 'x'), put('m', 'x'), put('z', 'x')) },
-    { servers: ['t2'], ...attempt },
-    { servers: ['t1'], ...attempt, pauses: true },
-    { servers: ['t2', 't3'], batches: inOrder(get('m'), remove('m'), put('z', 'y'), compact, put('a', 'y')) },
-  ];
-  return lab.partD.scenario({
-    id: `split-without-${name.replace(' ', '-')}`,
-    title: `a split is stopped twice before any ${name}, and is tried again after more writes`,
-    ownRule: lab.splitCompletes,
-    properties: [unscored(lab.splitLinearizable), lab.splitCompletes],
-    world: worldOf(lab.tabletOptions(3), turns, [split, get('a'), get('m'), get('z'), put('z', 'y'), get('z')]),
-    script: [],
-  });
-});
-
-/** In its first compaction, the new tablet stops depending on what it has inherited. */
-export const firstCompactions = Object.entries(WORK_CUTS).map(([name, match]) => {
-  const turns: Turn[] = [
-    { servers: ['t1'], batches: [...inOrder(put('a', 'x'), put('m', 'x'), put('z', 'x'), split), []] },
-    { servers: ['t2', 't3'], batches: inOrder(remove('z'), compact), cut: { match, batch: 1 } },
-    { servers: ['t1', 't4'], batches: inOrder(get('a'), get('m'), get('z'), remove('a'), remove('m'), compact) },
-  ];
-  return lab.partD.scenario({
-    id: `halves-without-${name}`,
-    title: `the first compaction of each half is stopped before any ${name}, and the next leaves no rows`,
-    ownRule: lab.splitCompletes,
-    properties: [unscored(lab.splitLinearizable), lab.splitCompletes],
-    world: worldOf(lab.tabletOptions(4), turns, [split, get('a'), get('m'), put('z', 'x'), get('z')]),
-    script: [],
-  });
 });
