@@ -10,7 +10,7 @@ import { shardsIn } from '../worlds/requests.ts';
 export type Run = FailingRun<StoreTypes>;
 export type Handler = RanHandler<StoreTypes>;
 
-/** A finder that is not for part E, where a server's status may lag behind its group's, and most messages are Raft's. */
+/** Skips a finder in part E, where a server's status may lag behind its group's, and most messages are Raft's. */
 export const withGroups =
   <Details>(find: (run: Run, details: Details) => string | undefined) =>
   (run: Run, details: Details) =>

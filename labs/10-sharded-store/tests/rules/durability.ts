@@ -139,7 +139,8 @@ export function safetyIn(part: Part, takesSnapshots: boolean) {
     ...serializabilityRule,
     ...goalOf({}),
     kind: 'always',
-    // Only once a wait has timed out: `lostWrite` takes an open request for a stuck one, so no model check may use this.
+    // This holds only once a wait has timed out. `lostWrite` takes an open request for a stuck one, so it is not valid
+    // on every prefix, and no model check may use this property.
     judgesStuckRuns: true,
     initial: () => ({ calls: [], moments: 0, snapshots: [], served: {}, carried: {}, sent: [] }),
     on: {

@@ -105,7 +105,8 @@ export const answered = property<Calls>({
   cause: [
     causeOf(
       givesUpEarly,
-      'A client must keep trying before it answers "unknown". If its request has already run, a retry fetches the answer.',
+      'A client must keep trying before it answers "unknown". ' +
+        'If its request has already run, a retry fetches the answer.',
     ),
     ...stuckCauses,
   ],

@@ -59,7 +59,7 @@ export function judgeHistory({ calls }: History) {
   return new Violation({ facts: [Math.min(...refs), Math.max(...refs)], subject, drawing: cycle }, description);
 }
 
-/** The result that is wrong. If no single one is, the last of these transactions should not have committed as it did. */
+/** The result that is wrong. If no single one is, those of the last of these transactions to commit. */
 function subjectOf({ transactions, result }: AnomalyDetails, calls: readonly Call[]): Subject {
   const names = result === undefined ? transactions : [result.transaction];
   const commits = calls.flatMap(({ request, answered }) =>
@@ -137,8 +137,8 @@ export const serializabilityRule: Rule = {
   cause: [
     causeOf<unknown>(
       [answersUnasked, answersTwice, answersOtherType],
-      'A client must output one answer for each request, with the id and the kind of the request that is open. A reply ' +
-        'may be a copy, or belong to an earlier request.',
+      'A client must output one answer for each request, with the id and the kind of the request that is open. ' +
+        'A reply may be a copy, or belong to an earlier request.',
     ),
     causeOf(losesData, withGroups(lastCopy)),
     ...anomalyCauses,

@@ -1,4 +1,4 @@
-/** The ways in which a request gets stuck, and who waits for whom according to the groups. No verdict depends on that. */
+/** How a request gets stuck, and who waits for whom according to the groups. No verdict depends on those waits. */
 import { type NodeId, showName, violationKind } from '#course';
 import type { ClientRequest, GroupStatus } from '../../messages.ts';
 import { attemptIn, keysOf, shardsIn, successOf } from '../worlds/requests.ts';
