@@ -1,6 +1,6 @@
 /** The challenges of `lockstep play 03`. */
 
-import { type Challenge, type NodeId, numbered, typed, Violation } from '#course';
+import { type Challenge, type NodeId, numbered, typed, Violation, violationKind } from '#course';
 import * as lab from './index.ts';
 
 const { property, prune } = typed<lab.RumourTypes>();
@@ -35,6 +35,11 @@ const fewCycles = prune<Limits>({
 
 /** By site: whether it has the update, and whether that is hot. */
 type Epidemic = { [site: NodeId]: 'hot' | 'cold' };
+
+const diedOut = violationKind(
+  ({ key, missed }: { key: string; missed: NodeId }) =>
+    `Nobody is spreading ${key} any more, and ${missed} has never heard of it.`,
+);
 
 export const killARumour: Challenge = {
   id: 'kill-a-rumour',
@@ -79,7 +84,10 @@ export const killARumour: Challenge = {
         state[node] = after.hot.length > 0 ? 'hot' : 'cold';
         const missed = threeSites.find((site) => state[site] === undefined);
         if (missed === undefined || Object.values(state).includes('hot')) return state;
-        return new Violation({ facts: [ref] }, `Nobody is spreading x any more, and ${missed} has never heard of it.`);
+        return new Violation(
+          { facts: [ref], subject: { kind: 'status', path: ['hot'] } },
+          diedOut({ key: 'x', missed }),
+        );
       },
     },
   }),

@@ -1,6 +1,6 @@
 /**
  * `#lab/03-gossip`: this lab's rules as code, its messages, and the helpers that its tests share. To add a rule, write
- * a property in one of these files and give it points in `lab.json`.
+ * a property in `rules/` and give it points in `lab.json`.
  */
 export * from '../messages.ts';
 export * from './protocol.ts';

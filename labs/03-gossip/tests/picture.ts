@@ -1,7 +1,18 @@
 /** Each site's copy of the database, and where each entry came from, which shows how an update spreads. */
-import { type Box, type DrawPicture, explainsDashes, legendOf, type NodeView, type PictureRow } from '#course';
+import {
+  type Box,
+  type DetailedViolation,
+  type DrawPicture,
+  explainsDashes,
+  legendOf,
+  type NodeView,
+  type PictureRow,
+} from '#course';
 import { type GossipTypes, isScripted } from './protocol.ts';
-import { compare, entriesOf, isSame, keyIn, type Told } from './rules/entries.ts';
+import { certificatesExpire, certificatesOnTime } from './rules/certificates.ts';
+import { stampNotLater } from './rules/database.ts';
+import { compare, entriesOf, isSame, keyOf, type Told } from './rules/entries.ts';
+import { certificatesAreKept } from './rules/retention.ts';
 
 type Site = NodeView<GossipTypes>;
 
@@ -10,21 +21,24 @@ const KEYS_MAX = 6;
 const DOUBTFUL = 'certificate?';
 const DISCARDED = 'discarded?';
 
-export const picture: DrawPicture<GossipTypes> = (nodes, violation) => {
+export const picture: DrawPicture<GossipTypes> = (nodes, _sentence, violation) => {
   // `nodes` is in the order of `this.nodes`, which breaks ties between stamps.
   const ids = nodes.map(({ node }) => node);
   const copies = new Map(nodes.map((site) => [site.node, copyAt(site, violation)]));
   const updates = updatesIn(nodes).sort((a, b) => compare(a.stamp, b.stamp, ids));
   // A deletion that every site has discarded is over, unless a report is about to explain that its item is back.
   const isHeld = (it: Told) => [...copies.values()].some((copy) => nameOf(copy.get(it.key)) === nameOf(it));
-  const counted = updates.filter((it) => it.value !== null || violation !== '' || isHeld(it));
+  const counted = updates.filter((it) => it.value !== null || violation !== undefined || isHeld(it));
   const latest = new Map(counted.map((it) => [it.key, it]));
   const known = [...updates.map(({ key }) => key).reverse(), ...nodes.flatMap(keysAt)];
-  const named = keyIn(violation, new Set(known));
+  const involved = violation && keyOf(violation, nodes);
+  const named = known.find((key) => key === involved);
   const allKeys = [...new Set(named === undefined ? known : [named, ...known])];
   const keys = allKeys.slice(0, KEYS_MAX).sort();
   const colours = new Map([...new Set(updates.map(nameOf))].map((name, i) => [name, i]));
-  const hasCounts = violation.includes('certificate') && nodes.some((site) => countsAt(site) !== undefined);
+  const hasStamps = [violation?.details, violation?.absent?.pattern].some((it) => 'stamp' in Object(it));
+  const hasCounts =
+    violation !== undefined && isAboutCertificates(violation) && nodes.some((site) => countsAt(site) !== undefined);
 
   /** With the latest stamp but another value, an entry is neither ahead nor behind. */
   function isTied(entry: Told): boolean {
@@ -46,13 +60,13 @@ export const picture: DrawPicture<GossipTypes> = (nodes, violation) => {
     const boxes = keys.flatMap((key, column): Box[] => {
       const entry = copy.get(key);
       const isTentative = !isCurrent(key);
-      const isMissed = key === named || (isTentative && violation !== '');
+      const isMissed = key === named || (isTentative && violation !== undefined);
       if (entry === undefined) return isMissed ? [{ column, text: 'none reported', isTentative }] : [];
       const { time, site: origin } = entry.stamp;
       const text = entry.value === null ? certificateText(site) : entry.value || '""';
       const source = text === DISCARDED ? '' : sourceOf(site, entry);
       const stamped = text === DISCARDED ? `(stamp ${time}, ${origin})` : `stamped ${time}, ${origin}`;
-      const detail = key === named && violation.includes('stamp') ? stamped : source;
+      const detail = key === named && hasStamps ? stamped : source;
       return [{ column, text, detail, colour: colours.get(nameOf(entry)) ?? 0, isTentative }];
     });
     const counts = countsAt(site);
@@ -81,18 +95,35 @@ export const picture: DrawPicture<GossipTypes> = (nodes, violation) => {
   return { legend, columns: hasCounts ? [...columns, 'status'] : columns, rows };
 };
 
+const certificateRules = [certificatesExpire, certificatesOnTime, certificatesAreKept].map(({ id }) => id);
+
+/** Whether it helps to see how many certificates each status counts. */
+function isAboutCertificates(violation: DetailedViolation): boolean {
+  const { rule, subject, absent } = violation;
+  const fields = [...(subject?.path ?? []), ...Object.keys(absent?.pattern ?? {})];
+  // Whether a site should send a certificate depends on whether it is active.
+  const isAboutSharing = absent?.kind === 'send' || (subject?.kind === 'send' && subject.path.length === 0);
+  return (
+    certificateRules.some((id) => id === rule) ||
+    fields.some((it) => it === 'certificates' || it === 'dormant') ||
+    isAboutSharing ||
+    stampNotLater.detailsOf(violation)?.before.value === null
+  );
+}
+
 /** In a report, it explains only what the boxes use. Elsewhere, it changes as little as possible in a run. */
-function legendFor(rows: readonly PictureRow[], violation: string, omitsKeys: boolean): string {
+function legendFor(rows: readonly PictureRow[], violation: DetailedViolation | undefined, omitsKeys: boolean): string {
   const boxes = rows.flatMap((row) => row.boxes);
-  const hasSources = violation === '' || boxes.some(({ detail }) => detail?.startsWith('from'));
+  const hasSources = violation === undefined || boxes.some(({ detail }) => detail?.startsWith('from'));
   return legendOf(
     "Each site's copy, according to its outputs.",
     omitsKeys && `Only ${KEYS_MAX} of the keys are shown.`,
     hasSources && '"From" names the first sender.',
     boxes.some(({ text }) => text === DOUBTFUL) && '"Certificate?": may be gone, since the status counts fewer.',
     boxes.some(({ text }) => text === DISCARDED) && '"Discarded?": the status counts no certificate.',
-    explainsDashes(rows, violation) && (violation === '' ? 'Dashed: out of date.' : 'Dashed: not the latest update.'),
-    violation !== '' && '"Latest" and "out of date" go by the stamp that each update first had.',
+    explainsDashes(rows, violation) &&
+      (violation === undefined ? 'Dashed: out of date.' : 'Dashed: not the latest update.'),
+    violation !== undefined && '"Latest" and "out of date" go by the stamp that each update first had.',
   );
 }
 
@@ -157,9 +188,9 @@ function countsAt({ status }: Site) {
 }
 
 /** Key → the entry to draw. A discarded certificate disappears, except in a report, which may be about it. */
-function copyAt(site: Site, violation: string): Map<string, Told> {
+function copyAt(site: Site, violation: DetailedViolation | undefined): Map<string, Told> {
   const counts = countsAt(site);
-  const isGone = violation === '' && counts?.certificates === 0 && counts.dormant === 0;
+  const isGone = violation === undefined && counts?.certificates === 0 && counts.dormant === 0;
   return new Map([...lastOutputsOf(site)].filter(([, { value }]) => value !== null || !isGone));
 }
 

@@ -1,6 +1,7 @@
 /** A likely cause, on a run that is written by hand because our storms seldom produce it. */
 import { expect, test } from 'vitest';
 import { refOf } from '../../../grader/engine/trace/events.ts';
+import { failingRunOf } from '../../../grader/grading/judge/runs/failing-run.ts';
 import { notExchanged } from '../../../labs/03-gossip/tests/causes/exchanges.ts';
 import type { Run } from '../../../labs/03-gossip/tests/causes/run.ts';
 
@@ -8,21 +9,36 @@ import type { Run } from '../../../labs/03-gossip/tests/causes/run.ts';
 function runWith(restart: 'never' | 'before' | 'after'): Run {
   const message = { type: 'checksum', sum: '0', reply: false };
   const stored = { type: 'stored', key: 'x', value: 'v', stamp: { time: 1, site: 'n2' } };
-  const usual = { boot: 0, outputs: [], sends: [], event: { cause: { kind: 'request' } } };
-  const delivery = { kind: 'deliver', from: 'n2', sent: refOf(2, 0) };
-  const handlers = [
-    { ...usual, n: 1, node: 'n2', request: { type: 'update', key: 'x', value: 'v' }, outputs: [stored] },
-    { ...usual, n: 2, node: 'n2', boot: restart === 'before' ? 1 : 0, sends: [{ to: 'n1', message }] },
-    { ...usual, n: 3, node: 'n2', boot: restart === 'never' ? 0 : 1 },
-    { ...usual, n: 4, node: 'n1', from: 'n2', message, event: { cause: delivery } },
+  const handler = (n: number, node: string, cause: object, effects: object[] = []) => ({
+    kind: 'handler',
+    n,
+    at: n,
+    node,
+    cause,
+    effects,
+  });
+  const start = (boot: number) => ({ kind: 'start', boot });
+  const get = { kind: 'request', request: { type: 'get', id: 'g', key: 'y' } };
+  const events = [
+    handler(1, 'n1', start(1)),
+    handler(2, 'n2', start(1)),
+    handler(3, 'n2', { kind: 'request', request: { type: 'update', key: 'x', value: 'v' } }, [
+      { kind: 'output', value: stored },
+    ]),
+    handler(4, 'n2', restart === 'before' ? start(2) : get),
+    handler(5, 'n2', { kind: 'request', request: { type: 'cycle', n: 1 } }, [
+      { kind: 'send', to: 'n1', message, fate: 'sent' },
+    ]),
+    handler(6, 'n2', restart === 'after' ? start(2) : get),
+    handler(7, 'n1', { kind: 'deliver', from: 'n2', message, sent: refOf(5, 1) }),
   ];
-  const run = {
-    because: 'n1 ends up with nothing for x.',
-    nodes: [{ node: 'n1' }, { node: 'n2' }],
-    wait: { nodes: ['n1'] },
-    handlers,
+  const parts = {
+    violation: { nodes: ['n1'], details: { key: 'x' } },
+    events,
+    plans: ['n1', 'n2'].map((id) => ({ id, role: 'site' })),
+    cited: [3],
   };
-  return run as unknown as Run; // it has only the fields that the cause reads
+  return failingRunOf(parts as never) as unknown as Run; // it has only the fields that the cause reads
 }
 
 test('two copies are said to differ only if the entry cannot have been lost in a restart', () => {

@@ -12,8 +12,8 @@ test('checksum-first counts only what an exchange between equal copies sends', (
     'n2 asked cycle 1',
     ...Array(messages).fill('n2 > n10 contents [[x a 5 n2]] no'),
   ];
-  const verdict = (...steps: readonly string[]) =>
-    judge({ property: gossip.checksumFirst, protocol: gossip.exchanges }, steps.join(';'), context);
+  const verdict = (...facts: readonly string[]) =>
+    judge({ property: gossip.checksumFirst, protocol: gossip.exchanges }, facts.join(';'), context);
   expect(verdict(...copies, ...exchange(1))).toBe('holds');
   expect(verdict(...copies, ...exchange(11))).toMatch(/^All copies were equal/);
   expect(verdict(...copies.slice(1), ...exchange(11))).toBe('holds, not exercised');
@@ -22,9 +22,9 @@ test('checksum-first counts only what an exchange between equal copies sends', (
 test('newer: equal times by the order of nodes', () => {
   const args = [{ time: 3, site: 'n10' }, { time: 3, site: 'n2' }, ['n2', 'n10']];
   expect(gossip.checkNewer(args, true)).toBeUndefined();
-  expect(gossip.checkNewer(args, false)).toBe(
-    'the times are equal, so the order of nodes breaks the tie, and n10 comes last: true.',
-  );
+  expect(gossip.checkNewer(args, false)).toMatchObject({
+    sentence: 'the times are equal, so the order of nodes breaks the tie, and n10 comes last: true.',
+  });
 });
 
 test.each([
@@ -34,9 +34,9 @@ test.each([
   const { init, onTime, onOutput } = gossip.rounds(['a', 'b', 'c'], { most: 2, at });
   let { state } = init();
   const next = () => {
-    const step = onTime?.(state, 'cycle');
-    state = step?.state ?? state;
-    return step?.requests?.map(({ node }) => node);
+    const reaction = onTime?.(state, 'cycle');
+    state = reaction?.state ?? state;
+    return reaction?.requests?.map(({ node }) => node);
   };
   expect(next()).toEqual(first);
   for (const node of ['a', 'c', 'a']) state = onOutput?.(state, node, { type: 'stored' }).state ?? state;

@@ -125,13 +125,13 @@ const partners = statisticalTest({
     {
       unit: 'of a site’s calls made to its most frequent partner',
       of: ofSites((asked) => Math.max(...nodes.map((node) => asked.filter((it) => it === node).length)) / asked.length),
-      held: { rule: gossip.residue, reference: { mean: 0.3825, tolerance: 0.05, runs: 20_000, atMost: true } },
+      held: { rule: gossip.uniformPartners, reference: { mean: 0.3825, tolerance: 0.05, runs: 20_000, atMost: true } },
       published: { value: '1/3, plus noise', source: 'Demers et al. 1987, §1.4' },
     },
     {
       unit: 'of a site’s calls made to the same partner as the call before',
       of: ofSites((asked) => meanOf(asked.slice(1).map((it, i) => (it === asked[i] ? 1 : 0)))),
-      held: { rule: gossip.residue, reference: { mean: 0.3333, tolerance: 0.064, runs: 20_000 } },
+      held: { rule: gossip.uniformPartners, reference: { mean: 0.3333, tolerance: 0.064, runs: 20_000 } },
     },
   ],
 });
@@ -167,13 +167,19 @@ export const neverChosen = statisticalTest({
     {
       unit: 'sites that a site never chooses, on average',
       of: (chosen: Set<string>) => crowd.length - 1 - chosen.size / crowd.length,
-      held: { rule: gossip.regularExchanges, reference: { mean: 0.27, tolerance: 3, runs: 20_000, atMost: true } },
+      held: {
+        rule: { ...gossip.regularExchanges, cause: gossip.wrongPartnerRange },
+        reference: { mean: 0.27, tolerance: 3, runs: 20_000, atMost: true },
+      },
     },
     {
       // In push, nothing can ever reach such a site.
       unit: 'sites that no site ever chooses',
       of: (chosen: Set<string>) => crowd.filter((to) => !crowd.some((node) => chosen.has(`${node} ${to}`))).length,
-      held: { rule: gossip.converges, reference: { mean: 0, tolerance: 0.5, runs: 20_000, atMost: true } },
+      held: {
+        rule: { ...gossip.converges, cause: gossip.wrongPartnerRange },
+        reference: { mean: 0, tolerance: 0.5, runs: 20_000, atMost: true },
+      },
     },
   ],
 });

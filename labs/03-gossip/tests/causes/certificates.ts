@@ -2,13 +2,13 @@
 
 import { firstOf, type NodeId, showName } from '#course';
 import type { Entry, Stamp } from '../../messages.ts';
-import { compare, isSame, type Told } from '../rules/entries.ts';
+import { compare, isSame, type KeyAt, type Told } from '../rules/entries.ts';
 import {
+  blamed,
   entriesSentIn,
   type Handler,
-  handlersAt,
   has,
-  keyOf,
+  keyIn,
   optionsOf,
   ownSites,
   type Run,
@@ -59,8 +59,8 @@ export function shortfallAt(run: Run, node: NodeId, key: string): string | undef
   }
 
   let due: Due | undefined;
-  for (const handler of handlersAt(run, node)) {
-    const { n, request, after, event } = handler;
+  for (const handler of run.handlersOf(node)) {
+    const { n, request, after, isBoot, isCutShort } = handler;
     const now = timeOf(handler);
     if (due !== undefined && now > due.activated + lifeOf(due) - slack) due = undefined;
     if (request !== undefined && request.type !== 'get' && request.type !== 'cycle' && request.key === key) {
@@ -68,18 +68,17 @@ export function shortfallAt(run: Run, node: NodeId, key: string): string | undef
       due = stamp ? { stamp, activated: now, handler, how: 'deletes the item' } : undefined;
     }
     for (const entry of receivedIn(handler)) if (entry.key === key) due = afterArrival(due, entry, handler);
-    if (event.cut && due?.handler === handler) due = undefined;
-    if (due === undefined || event.cut || after === null || !('dormant' in after)) continue;
+    if (isCutShort && due?.handler === handler) due = undefined;
+    if (due === undefined || isCutShort || after === null || !('dormant' in after)) continue;
     const isActive = now < due.activated + tau1 - slack;
     if (now > due.activated + lifeOf(due) - slack || (isActive ? after.certificates !== 0 : countsAny(handler)))
       continue;
     const facts = `In #${due.handler.n}, ${node} ${due.how}`;
     const none = `no ${isActive ? 'active ' : ''}certificate`;
     if (due.handler === handler) return `${facts}, but its status then counts ${none}.`;
-    const isRestart = event.cause.kind === 'start';
-    const when = isRestart ? `after its restart in #${n}` : `in #${n}`;
+    const when = isBoot ? `after its restart in #${n}` : `in #${n}`;
     const until = Math.floor(due.activated + (isActive ? tau1 : lifeOf(due)));
-    const isUnwritten = isRestart && due.handler.writes.every(({ op }) => op.kind === 'delete');
+    const isUnwritten = isBoot && due.handler.writes.every(({ op }) => op.kind === 'delete');
     return (
       `${facts}, so the certificate should ${isActive ? 'be active' : 'be kept'} until about ${until} ms. ` +
       `But ${when}, at ${now} ms, the status counts ${none}.` +
@@ -91,21 +90,21 @@ export function shortfallAt(run: Run, node: NodeId, key: string): string | undef
 }
 
 export function certificateNotKept(run: Run): string | undefined {
-  const [key, node] = [keyOf(run), run.second?.node];
+  const [key, node] = [keyIn(run), run.second?.node];
   return key === undefined || node === undefined ? undefined : shortfallAt(run, node, key);
 }
 
 /** An item also returns if another site has failed to keep the certificate. */
 export function certificateNotKeptAnywhere(run: Run): string | undefined {
-  const key = keyOf(run);
+  const key = keyIn(run);
   if (key === undefined) return undefined;
   return certificateNotKept(run) ?? firstOf(ownSites(run), (node) => shortfallAt(run, node, key));
 }
 
 export function certificateRestamped(run: Run): string | undefined {
-  const key = keyOf(run);
+  const key = keyIn(run);
   // The stamp of an interrupted deletion may show up for the first time when its certificate awakens.
-  if (run.handlers.some(({ request, event }) => request?.type === 'delete' && event.cut)) return undefined;
+  if (run.handlers.some(({ request, isCutShort }) => request?.type === 'delete' && isCutShort)) return undefined;
   const isNew = (entry: Told, { n }: Handler) =>
     !run.handlers.some((it) => (it.n <= n && has(receivedIn(it), entry)) || (it.n < n && has(storedIn(it), entry)));
   const restamps = run.handlers.find(
@@ -121,30 +120,26 @@ export function certificateRestamped(run: Run): string | undefined {
   );
 }
 
-export function wrongAwakening(run: Run): string | undefined {
-  const { second: sends } = run;
-  const key = keyOf(run);
-  const activated = sends && entriesSentIn(sends).find((it) => it.key === key)?.activated;
-  if (sends === undefined || key === undefined || activated === undefined) return undefined;
+export function wrongAwakening(run: Run, { node, key, activated }: KeyAt & { activated: number }): string | undefined {
   const distance = (it: Handler) => Math.abs(timeOf(it) - activated);
-  const [awakens] = handlersAt(run, sends.node)
+  const [awakens] = run
+    .handlersOf(node)
     .filter((it) => distance(it) <= slack && receivedIn(it).some((entry) => entry.key === key))
     .sort((a, b) => distance(a) - distance(b));
   const arrived = awakens && receivedIn(awakens).find((it) => it.key === key);
   if (!awakens || !arrived || arrived.activated === activated) return undefined;
-  const subject = `At about that time, in #${awakens.n}, ${sends.node} receives`;
+  const subject = `At about that time, in #${awakens.n}, ${node} receives`;
   return arrived.value === null
     ? `${subject} a certificate for ${showName(key)}. Only an item may set \`activated\` to now.`
     : `${subject} an item. Only a dormant certificate awakens, and only if the item is older.`;
 }
 
 export function itemBlocked(run: Run): string | undefined {
-  const { wait } = run;
-  const key = keyOf(run);
+  const key = keyIn(run);
   const { tau1 = 0 } = optionsOf(run);
-  const arrival = handlersAt(run, wait?.nodes[0] ?? '').find(
-    (it) => timeOf(it) > tau1 && receivedIn(it).some((entry) => entry.key === key && entry.value !== null),
-  );
+  const arrival = run
+    .handlersOf(blamed(run))
+    .find((it) => timeOf(it) > tau1 && receivedIn(it).some((entry) => entry.key === key && entry.value !== null));
   return (
     arrival &&
     `The item reaches ${arrival.node} in #${arrival.n}. Look for something that ${arrival.node} has kept of the ` +

@@ -1,19 +1,8 @@
 /** Findings about one site's copy: its stamps, and how it stores its entries. */
 
 import { showName, showValue } from '#course';
-import { isSame, named, show, type Told } from '../rules/entries.ts';
-import {
-  bootOf,
-  entriesSentIn,
-  type Handler,
-  handlersAt,
-  has,
-  keyOf,
-  type Run,
-  receivedIn,
-  restartSince,
-  storedIn,
-} from './run.ts';
+import { isSame, type KeyAt, named, show, type Told } from '../rules/entries.ts';
+import { type Handler, has, type Run, receivedIn, restartSince, storedIn } from './run.ts';
 
 /** A number in storage that followed the time of an entry back from `greatest`, and stayed below it. */
 function timeGoesBack(earlier: readonly Handler[], greatest: number): string | undefined {
@@ -39,7 +28,7 @@ export function stampTooEarly(run: Run): string | undefined {
   const { node, n } = update;
   const { key } = update.request;
   const time = update.outputs.find(({ stamp }) => stamp?.site === node)?.stamp?.time;
-  const earlier = handlersAt(run, node).filter((it) => it.n < n);
+  const earlier = run.handlersOf(node).filter((it) => it.n < n);
   const [top] = earlier
     .flatMap((handler) => storedIn(handler).map((entry) => ({ handler, entry })))
     .filter(({ entry }) => entry.key === key)
@@ -63,25 +52,27 @@ export function stampTooEarly(run: Run): string | undefined {
   return timeGoesBack(earlier, entry.stamp.time) ?? `${facts} In between, it restarts in #${restart}. ${advice}`;
 }
 
-/** The violation's last handler takes an entry from a message, although the site has a later one. */
-export function olderEntryWins(run: Run): string | undefined {
-  const { first, second } = run;
-  const key = keyOf(run);
-  if (!first || !second || first.node !== second.node || first.boot !== second.boot) return undefined;
-  const entry = storedIn(second).find((it) => it.key === key && has(receivedIn(second), it));
-  if (entry === undefined || run.because.includes('two entries with one stamp')) return undefined;
-  return run.because.includes('took to be the later one')
-    ? 'The two times are equal. Every site must break such a tie in the same way, by position in `nodes`.'
-    : `${second.node} stores the older entry from the ${second.message?.type} in #${second.n}. Look at how that ` +
-        'handler compares stamps.';
+/** Whether the violation's last handler takes the entry from a message, and is in the same boot as its first. */
+export function takesFromMessage({ first, second }: Run, entry: Told): boolean {
+  if (!first || !second || first.node !== second.node || first.boot !== second.boot) return false;
+  return storedIn(second).some((it) => it.key === entry.key && has(receivedIn(second), it));
+}
+
+export function olderEntryWins(run: Run, entry: Told): string | undefined {
+  const { second } = run;
+  if (second === undefined || !takesFromMessage(run, entry)) return undefined;
+  return (
+    `${second.node} stores the older entry from the ${second.message?.type} in #${second.n}. Look at how that ` +
+    'handler compares stamps.'
+  );
 }
 
 /** The site no longer has this entry after a restart. `end`: the handler that shows it. */
 export function lostInRestart(run: Run, entry: Told, end: Handler): string | undefined {
-  const handlers = handlersAt(run, end.node).filter(({ n }) => n <= end.n);
+  const handlers = run.handlersOf(end.node).filter(({ n }) => n <= end.n);
   const stores = handlers.find((it) => has(storedIn(it), entry));
   // An output at a start is about what an earlier handler wrote.
-  if (stores === undefined || stores.boot === end.boot || stores.event.cause.kind === 'start') return undefined;
+  if (stores === undefined || stores.boot === end.boot || stores.isBoot) return undefined;
   const { node, n, writes, event } = stores;
   if (writes.length === 0)
     return event.cut?.lost
@@ -92,7 +83,7 @@ export function lostInRestart(run: Run, entry: Told, end: Handler): string | und
   if (write?.op.kind !== 'set') return undefined;
   const { key } = write.op;
   const storageKey = `the storage key ${showValue(key)}`;
-  const restart = bootOf(run, end) ?? end.n;
+  const restart = run.bootUpTo(end)[0]?.n ?? end.n;
   const changeIn = (it: Handler) => it.writes.findLast(({ op }) => 'key' in op && op.key === key);
   const last = handlers.findLast((it) => it.n <= restart && changeIn(it)) ?? stores;
   const { op, lazy } = changeIn(last) ?? write;
@@ -121,28 +112,21 @@ function contains(op: Handler['writes'][number]['op'], { value, stamp }: Told): 
   return json.includes(`${stamp.time}`) && (value === null || json.includes(JSON.stringify(value).slice(1, -1)));
 }
 
-export function rolledBackByRestart(run: Run): string | undefined {
+export function rolledBackByRestart(run: Run, { key }: KeyAt): string | undefined {
   const { first, second } = run;
   if (first === undefined || second === undefined) return undefined;
-  const key = keyOf(run);
-  const entry = handlersAt(run, second.node)
+  const entry = run
+    .handlersOf(second.node)
     .flatMap((it) => (it.n <= first.n ? storedIn(it) : []))
     .findLast((it) => it.key === key);
   // After a message, the site may also have compared the stamps wrongly.
   return entry && second.request?.type === 'get' ? lostInRestart(run, entry, second) : undefined;
 }
 
-export function entryAltered(run: Run): string | undefined {
-  const { second: handler, because } = run;
+export function entryAltered(run: Run, wrong: Told): string | undefined {
+  const { second: handler } = run;
   if (handler === undefined) return undefined;
   const { node, n } = handler;
-  const answers = handler.outputs.flatMap((it) => (it.type === 'value' && it.stamp ? { ...it, stamp: it.stamp } : []));
-  const isNamed = (it: Told) =>
-    because.includes(named(it)) || (it.value === null && because.startsWith(`${showName(it.key)} was deleted`));
-  const wrong = [...storedIn(handler), ...answers, ...entriesSentIn(handler)].find(
-    (it) => isNamed(it) && because.includes(show(it.stamp)),
-  );
-  if (wrong === undefined) return undefined;
   const arrived = receivedIn(handler).find(({ key }) => key === wrong.key);
   if (arrived && has(storedIn(handler), wrong)) {
     if (arrived.value === wrong.value && !isSame(arrived.stamp, wrong.stamp))
@@ -151,7 +135,7 @@ export function entryAltered(run: Run): string | undefined {
       return `In #${n}, ${node} receives ${named(arrived)} with this stamp, but stores another value.`;
   }
   const otherValuesIn = (it: Handler) => storedIn(it).filter(({ value }) => value !== wrong.value);
-  const original = handlersAt(run, node).find((it) => it.n < n && has(otherValuesIn(it), wrong));
+  const original = run.handlersOf(node).find((it) => it.n < n && has(otherValuesIn(it), wrong));
   if (original === undefined) return undefined;
   const boot = restartSince(run, original, handler, (it) => has([it], wrong) && it.value !== wrong.value);
   const restart = boot === undefined ? '' : ` It has restarted since, in #${boot}.`;

@@ -1,17 +1,16 @@
 /** Findings about how entries travel by mail and by anti-entropy. */
 
 import { eventOf, firstOf, type NodeId, showName } from '#course';
-import { compare, entriesOf, isSame, named, show, type Told } from '../rules/entries.ts';
+import { compare, entriesOf, entryOf, isSame, show, type Told } from '../rules/entries.ts';
 import { shortfallAt } from './certificates.ts';
 import { lostInRestart } from './database.ts';
 import {
   blamed,
   type Handler,
-  handlersAt,
   has,
-  keyOf,
+  isWaiting,
+  keyIn,
   optionsOf,
-  ownSites,
   type Run,
   receivedIn,
   restartSince,
@@ -24,14 +23,12 @@ const isExchange = ({ type }: { readonly type: string }): boolean => type === 'c
 
 /** The entry that the site should have: the one whose stamp the violation gives, or else the latest one for the key. */
 function wantedIn(run: Run): Told | undefined {
-  const { because, handlers, nodes } = run;
-  const key = keyOf(run);
-  const ids = nodes.map(({ node }) => node);
-  const isWanted = (it: Told) =>
-    because.includes(show(it.stamp)) && !because.includes(`ends up with ${named(it)} with stamp ${show(it.stamp)}`);
-  return handlers
+  const { value, stamp } = entryOf(run.violation);
+  const key = keyIn(run);
+  const ids = run.nodes.map(({ node }) => node);
+  return run.handlers
     .flatMap((it) => [...storedIn(it), ...receivedIn(it)])
-    .filter((it) => it.key === key && (!because.includes('with stamp') || isWanted(it)))
+    .filter((it) => it.key === key && (!stamp || (isSame(it.stamp, stamp) && it.value === value)))
     .sort((a, b) => compare(b.stamp, a.stamp, ids))[0];
 }
 
@@ -43,12 +40,12 @@ function whyItWins(wanted: Told, own: Told | undefined): string {
 
 /** The entry has reached the site. */
 function notKept(run: Run, node: NodeId, wanted: Told): string | undefined {
-  const handlers = handlersAt(run, node);
+  const handlers = run.handlersOf(node);
   const entryIn = (it: Handler | undefined) => it && storedIn(it).findLast(({ key }) => key === wanted.key);
   const entry = `entry for ${showName(wanted.key)} with stamp ${show(wanted.stamp)}`;
   const stores = handlers.findLast((it) => has(storedIn(it), wanted));
   if (stores === undefined) {
-    const arrival = handlers.findLast((it) => has(receivedIn(it), wanted) && !it.event.cut);
+    const arrival = handlers.findLast((it) => has(receivedIn(it), wanted) && !it.isCutShort);
     if (arrival === undefined) return undefined;
     const own = entryIn(handlers.findLast((it) => it.n <= arrival.n && entryIn(it)));
     const facts = `The ${entry} reaches ${node} in #${arrival.n}, but ${node} does not output \`stored\` for it.`;
@@ -86,7 +83,7 @@ export function notExchanged(run: Run): string | undefined {
   if (node === undefined || wanted === undefined) return undefined;
   const stores = run.handlers.filter((it) => has(storedIn(it), wanted));
   const [origin] = stores;
-  const hasArrived = handlersAt(run, node).some((it) => has(receivedIn(it), wanted) && !it.event.cut);
+  const hasArrived = run.handlersOf(node).some((it) => has(receivedIn(it), wanted) && !it.isCutShort);
   if (origin === undefined || hasArrived || stores.some((it) => it.node === node)) return undefined;
   const stalled = firstOf([node, origin.node], (site) => stalledTimer(run, site));
   if (stalled !== undefined) return stalled;
@@ -133,9 +130,7 @@ export function notExchanged(run: Run): string | undefined {
   // In push, it is not up to the site that lacks the entry to go on.
   if (message.type === 'checksum' && message.reply && last.node === node) return undefined;
   // If the other site has lost the entry in a restart, the two copies may well be equal.
-  const { cause } = last.event;
-  const sending = cause.kind === 'deliver' ? run.handlers.find(({ n }) => n === eventOf(cause.sent)) : undefined;
-  const atHolder = last.node === node ? sending : last;
+  const atHolder = last.node === node ? run.senderOf(last) : last;
   const stored = stores.find((it) => it.node === atHolder?.node);
   if (stored && atHolder && restartSince(run, stored, atHolder, (it) => has([it], wanted)) !== undefined)
     return undefined;
@@ -152,23 +147,16 @@ function collisionHint({ sum, parts }: { readonly sum: string; readonly parts?: 
   return ' If the sums matched, check that they are up to date, cover whole entries and do not collide easily.';
 }
 
-/** The two sites that the violation says have one sum, each with the event at which it had it. */
-function collidingIn(run: Run): readonly { readonly node: NodeId; readonly n: number }[] {
-  const sites = ownSites(run);
-  const isNamed = (a: NodeId, b: NodeId) =>
-    run.because.includes(` ${a} and ${b} send the same`) ||
-    run.because.startsWith(a === b ? `${a} had different` : `${a} and ${b} had different`);
-  const pair = sites.flatMap((a) => sites.map((b) => [a, b] as const)).find(([a, b]) => isNamed(a, b));
-  if (pair === undefined) return [];
-  if (run.wait !== undefined) return pair.map((node) => ({ node, n: Infinity }));
-  const observed = run.events.filter((it) => it.kind === 'observe');
-  const second = observed.findLast(({ node }) => node === pair[1]);
-  const first = observed.find((it) => it.node === pair[0] && Object(it.status).sum === Object(second?.status).sum);
-  return first && second ? [first, second] : [];
+/** Two copies that have one sum. */
+export interface Collision {
+  readonly node: NodeId;
+  readonly other: NodeId;
+  /** The numbers of the events at which `node` and `other` had them. Default: the end of the run. */
+  readonly observed?: readonly [number, number];
 }
 
-export function sumsCollide(run: Run): string | undefined {
-  const sides = collidingIn(run).map(({ node, n }) => handlersAt(run, node).filter((it) => it.n < n));
+export function sumsCollide(run: Run, { node, other, observed }: Collision): string | undefined {
+  const sides = [node, other].map((site, i) => run.handlersOf(site).filter(({ n }) => n < (observed?.[i] ?? Infinity)));
   const [a, b] = sides.map((handlers) => new Map(handlers.flatMap(storedIn).map((it) => [it.key, it])));
   if (a === undefined || b === undefined) return undefined;
   const sums = new Set(run.handlers.flatMap(({ after }) => sumOf(after) ?? []));
@@ -176,14 +164,14 @@ export function sumsCollide(run: Run): string | undefined {
     return 'No sum in this run has more than four characters, which is too few. Use a hash of about 64 bits.';
   const unchanged = sides
     .map((handlers) => handlers.findLast((it) => storedIn(it).length > 0))
-    .find((it) => it && !it.event.cut && sumOf(it.after) !== undefined && sumOf(it.after) === sumOf(it.before));
+    .find((it) => it && !it.isCutShort && sumOf(it.after) !== undefined && sumOf(it.after) === sumOf(it.before));
   if (unchanged !== undefined)
     return `In #${unchanged.n}, ${unchanged.node} stores an entry, but the \`sum\` in its status stays the same.`;
   const [key, ...others] = [...new Set([...a.keys(), ...b.keys()])].filter((it) => {
-    const [one, other] = [a.get(it), b.get(it)];
+    const [one, two] = [a.get(it), b.get(it)];
     // No output shows whether a certificate is still in the sum.
-    if (![one, other].some((entry) => typeof entry?.value === 'string')) return false;
-    return !one || !other || !isSame(one.stamp, other.stamp);
+    if (![one, two].some((entry) => typeof entry?.value === 'string')) return false;
+    return !one || !two || !isSame(one.stamp, two.stamp);
   });
   if (key === undefined) return undefined;
   if (others.length > 0)
@@ -191,8 +179,8 @@ export function sumsCollide(run: Run): string | undefined {
       `The items differ for ${others.length + 1} keys, and the sum hides that. It must cover the key and the whole ` +
       'stamp of every entry. If it combines a hash for each entry, check that equal changes cannot cancel.'
     );
-  const [one, other] = [a.get(key), b.get(key)];
-  const isTie = one?.stamp.time === other?.stamp.time && one?.value === other?.value;
+  const [one, two] = [a.get(key), b.get(key)];
+  const isTie = one?.stamp.time === two?.stamp.time && one?.value === two?.value;
   const part = `${isTie ? 'the site in the stamp of' : 'the entry for'} ${showName(key)}`;
   return `The items differ only in ${part}. The checksum leaves out what differs there, or is not recomputed.`;
 }
@@ -211,10 +199,8 @@ export function needlessContents({ first: cycle, handlers }: Run): string | unde
         'not on their order.';
 }
 
-export function wrongDirection({ second: stores, wait, handlers }: Run): string | undefined {
-  const cause = stores?.event.cause;
-  if (wait !== undefined || cause?.kind !== 'deliver') return undefined;
-  const sender = handlers.find(({ n }) => n === eventOf(cause.sent));
+export function wrongDirection(run: Run): string | undefined {
+  const sender = isWaiting(run) ? undefined : run.senderOf(run.second);
   if (sender?.message?.type !== 'contents' || !sender.message.reply) return undefined;
   return (
     `In #${sender.n}, ${sender.node} receives contents with \`reply: true\` from ${sender.from}, and answers with ` +
@@ -222,17 +208,13 @@ export function wrongDirection({ second: stores, wait, handlers }: Run): string 
   );
 }
 
-export function exchangesStop(run: Run): string | undefined {
-  const node = run.wait?.nodes[0];
-  return node !== undefined && run.because.includes('has not started an exchange')
-    ? stalledTimer(run, node)
-    : undefined;
-}
+export const exchangesStop = (run: Run, { node }: { readonly node: NodeId }): string | undefined =>
+  stalledTimer(run, node);
 
 export function cyclesTooShort(run: Run): string | undefined {
   const { second: starts } = run;
   const { period = 0 } = optionsOf(run);
-  if (starts?.timer === undefined || run.wait !== undefined) return undefined;
+  if (starts?.timer === undefined) return undefined;
   const timer = starts.timersSet.find(({ name, ms }) => name === starts.timer && ms < period);
   return timer && `In #${starts.n}, ${starts.node} sets its timer for ${timer.ms} ms, but \`period\` is ${period}.`;
 }

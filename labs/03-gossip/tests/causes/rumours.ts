@@ -1,20 +1,21 @@
 /** Findings about a rumour that goes cold too soon, or not at all. */
 
 import { showName } from '#course';
-import { isSame, named } from '../rules/entries.ts';
-import { blamed, type Handler, handlersAt, keyOf, optionsOf, type Run, receivedIn, storedIn } from './run.ts';
+import { entryOf, isSame } from '../rules/entries.ts';
+import { blamed, type Handler, keyIn, optionsOf, type Run, receivedIn, storedIn } from './run.ts';
 
 /** The life of the rumour that the violation names, at the site that it blames, from the handler that stored it. */
 function rumourIn(run: Run) {
-  const [node, key] = [blamed(run), keyOf(run)];
+  const [node, key] = [blamed(run), keyIn(run)];
   if (node === undefined || key === undefined) return undefined;
-  const all = handlersAt(run, node);
+  const all = run.handlersOf(node);
   const entryIn = (it: Handler) => storedIn(it).findLast((entry) => entry.key === key);
   const stores = all.findLast(entryIn);
   const entry = stores && entryIn(stores);
   if (stores === undefined || entry === undefined) return undefined;
   // The violation may name a later value, which has not reached the site.
-  if (run.because.includes(`${showName(key)} = `) && !run.because.includes(named(entry))) return undefined;
+  const { value = entry.value } = entryOf(run.violation);
+  if (value !== entry.value) return undefined;
   const isHot = (status: Handler['after']) => status !== null && 'hot' in status && status.hot.includes(key);
   const handlers = all.filter((it) => it.n >= stores.n && it.boot === stores.boot);
   return { node, name: showName(key), entry, stores, handlers, isHot };

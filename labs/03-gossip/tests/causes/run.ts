@@ -1,22 +1,21 @@
 /** What the likely causes of all parts ask about a run. */
-import { type FailingRun, firstOf, type NodeId, type RanHandler, showName, typed } from '#course';
+import { type FailingRun, type NodeId, type RanHandler, showName } from '#course';
 import type { Entry } from '../../messages.ts';
 import { type GossipTypes, isScripted } from '../protocol.ts';
-import { entriesOf, isSame, keyIn, type Told } from '../rules/entries.ts';
+import { entriesOf, isSame, keyOf, type Told } from '../rules/entries.ts';
 
 export type Run = FailingRun<GossipTypes>;
 export type Handler = RanHandler<GossipTypes>;
 
-/** A cause that reports the first of these findings. */
-export const finding = (...finders: readonly ((run: Run) => string | undefined)[]) =>
-  typed<GossipTypes>().cause({ text: (run) => firstOf(finders, (find) => find(run)) });
-
-export const handlersAt = ({ handlers }: Run, site: NodeId): Handler[] => handlers.filter(({ node }) => node === site);
 export const ownSites = ({ nodes }: Run): NodeId[] => nodes.map(({ node }) => node).filter((it) => !isScripted(it));
 export const optionsOf = ({ nodes }: Run): GossipTypes['options'] => nodes[0]?.options ?? {};
 
 /** The site that the violation is about. */
-export const blamed = ({ wait, second }: Run): NodeId | undefined => wait?.nodes[0] ?? second?.node;
+export const blamed = ({ violation }: Run): NodeId | undefined => violation.nodes[0];
+
+export const isWaiting = ({ wait }: Run): boolean => wait !== undefined;
+
+export const keyIn = ({ violation, nodes }: Run): string | undefined => keyOf(violation, nodes);
 
 export const storedIn = ({ outputs }: Handler): Told[] => outputs.filter((it) => it.type === 'stored');
 export const receivedIn = ({ message }: Handler): readonly Entry[] => (message ? entriesOf(message) : []);
@@ -24,19 +23,6 @@ export const entriesSentIn = ({ sends }: Handler): Entry[] => sends.flatMap(({ m
 
 export const has = (entries: readonly Told[], { key, stamp }: Told): boolean =>
   entries.some((it) => it.key === key && isSame(it.stamp, stamp));
-
-/** The key that the violation names. */
-export function keyOf({ because, handlers }: Run): string | undefined {
-  const keys = handlers.flatMap((it) => [
-    ...(it.request && 'key' in it.request ? [it.request.key] : []),
-    ...receivedIn(it).map(({ key }) => key),
-  ]);
-  return keyIn(because, new Set(keys));
-}
-
-/** The number of the event in which the site starts the boot of this handler. */
-export const bootOf = (run: Run, { node, boot }: Handler): number | undefined =>
-  handlersAt(run, node).find((it) => it.boot === boot)?.n;
 
 /** The restart before `later`, unless the site has output or sent the entry since, and so has not lost it there. */
 export function restartSince(
@@ -46,18 +32,16 @@ export function restartSince(
   isIt: (entry: Told) => boolean,
 ): number | undefined {
   if (earlier.boot === later.boot) return undefined;
-  const since = handlersAt(run, later.node).filter(({ n, boot }) => boot === later.boot && n < later.n);
-  return since.some((it) => [...storedIn(it), ...entriesSentIn(it)].some(isIt)) ? undefined : bootOf(run, later);
+  const since = run.bootUpTo(later).filter(({ n }) => n < later.n);
+  return since.some((it) => [...storedIn(it), ...entriesSentIn(it)].some(isIt)) ? undefined : run.bootUpTo(later)[0]?.n;
 }
 
 /** Why a site that needs a timer for its cycles has none that fires in time. */
 export function stalledTimer(run: Run, node: NodeId): string | undefined {
   const { cycles, period = 0, antiEntropy } = optionsOf(run);
-  const all = handlersAt(run, node);
-  const handlers = all.filter(({ boot }) => boot === all.at(-1)?.boot);
+  const handlers = run.lastBoot(node);
   const last = handlers.findLast(({ timer }) => timer !== undefined) ?? handlers[0];
-  const isUp = run.nodes.some((it) => it.node === node && it.isUp);
-  if (cycles !== 'timer' || last === undefined || !isUp) return undefined;
+  if (cycles !== 'timer' || last === undefined || !run.viewOf(node)?.isUp) return undefined;
   const since = handlers.filter(({ n }) => n >= last.n);
   const [timer, ...again] = since.flatMap((it) => it.timersSet.map((set) => ({ ...set, n: it.n })));
   if (run.wait?.timers.every((it) => it.node !== node))

@@ -1,7 +1,8 @@
 /** Mail and rumours may come only once, so a site cannot afford to ignore them. Contents come again. */
-import { type NodeId, type Ref, type Rule, typed, Violation } from '#course';
+import { type NodeId, type Ref, type Rule, typed, Violation, violationKind } from '#course';
+import type { GossipOutput } from '../../messages.ts';
 import type { GossipTypes } from '../protocol.ts';
-import { entriesOf, named, ruleOf, show, type Told, table } from './entries.ts';
+import { type EntryAt, entriesOf, named, ruleOf, show, stamped, type Told, table } from './entries.ts';
 
 /** How long a site may take to store what has arrived, in µs. */
 const delayMax = 10_000;
@@ -13,6 +14,14 @@ interface Arrivals {
   readonly reached: { [where: string]: number };
   exercised: boolean;
 }
+
+type Answer = Extract<GossipOutput, { type: 'value' }>;
+
+/** The entry is the one that arrived, and `answer` is what the site has instead. */
+export const newsIgnored = violationKind(({ node, answer, ...arrived }: EntryAt & { answer: Answer }) => {
+  const has = `${named(answer)}${answer.stamp === null ? '' : ` with stamp ${show(answer.stamp)}`}`;
+  return `${node} received ${stamped(arrived)}, but now has ${has}.`;
+});
 
 /** The argument is the liveness rule that depends on this. */
 export const newsIsStored = (rule: Rule) =>
@@ -48,9 +57,12 @@ export const newsIsStored = (rule: Rule) =>
         if (arrived === undefined || at - arrived.at <= delayMax) return state;
         state.exercised = true;
         if (reached >= arrived.stamp.time) return state;
-        const has = `${named(output)}${output.stamp === null ? '' : ` with stamp ${show(output.stamp)}`}`;
-        const because = `${node} received ${named(arrived)} with stamp ${show(arrived.stamp)}, but now has ${has}.`;
-        return new Violation({ facts: [arrived.ref, ref] }, because);
+        const { key, value, stamp } = arrived;
+        const expected = { atLeast: stamp.time };
+        return new Violation(
+          { facts: [arrived.ref, ref], subject: { kind: 'output', path: ['stamp', 'time'], expected } },
+          newsIgnored({ node, key, value, stamp, answer: output }),
+        );
       },
     },
   });

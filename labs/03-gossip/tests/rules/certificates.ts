@@ -1,5 +1,6 @@
 /** Part D: how long a death certificate lives. The rules about the deleted items themselves are in `convergence.ts`. */
 import {
+  causeOf,
   entry,
   type Facts,
   type Millis,
@@ -7,17 +8,18 @@ import {
   type NodeId,
   type PropertyContext,
   type Ref,
+  type Subject,
   sharedOptions,
   showName,
   toMillis,
   typed,
   Violation,
+  violationKind,
 } from '#course';
 import type { CertificateOptions, Entry, Stamp } from '../../messages.ts';
 import { itemBlocked, wrongAwakening } from '../causes/certificates.ts';
-import { finding } from '../causes/run.ts';
 import { type CertificateTypes, isScripted } from '../protocol.ts';
-import { compare, entriesOf, table } from './entries.ts';
+import { compare, entriesOf, type KeyAt, partOf, table } from './entries.ts';
 
 const { property } = typed<CertificateTypes>();
 
@@ -45,9 +47,10 @@ interface Lives extends Lifetimes {
   readonly moments: { [key: string]: readonly number[] };
   /** Some site has counted an active certificate. */
   wasActive: boolean;
-  /** The total number of dormant certificates that were observed at all sites at `moment`. */
+  /** The total number of dormant certificates that were observed at `moment`, and the sites that had them. */
   moment: number;
   dormant: number;
+  keepers: NodeId[];
   exercised: boolean;
 }
 
@@ -102,6 +105,7 @@ const lives = {
     wasActive: false,
     moment: -1,
     dormant: 0,
+    keepers: [],
     exercised: false,
   }),
   on: {
@@ -146,18 +150,30 @@ export const longAfter = ({ tau1, tau2 }: Lifetimes): number => 3 * (tau1 + tau2
 
 const several = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
 
+const noneLeft = (field: 'certificates' | 'dormant'): Subject => ({
+  kind: 'status',
+  path: [field],
+  expected: { is: 0 },
+});
+
+interface Count {
+  readonly node: NodeId;
+  readonly count: number;
+}
+
+const neverDiscarded = violationKind(
+  ({ node, count, age }: Count & { age: number }) =>
+    `${node} still counts ${several(count, 'death certificate')}, ${age} ms after the last activation.`,
+);
+
+const checkExpiry = 'Check for expiry at the start of every handler, and count a certificate’s age from `activated`.';
+
 export const certificatesExpire = property<Lives>({
   ...lives,
   id: 'certificates-expire',
   class: 'liveness',
   rule: 'Every site eventually discards a certificate that no obsolete item awakens, and retains nothing of it.',
-  cause: [
-    { saying: ['did not store'], ...finding(itemBlocked) },
-    {
-      saying: ['still counts'],
-      text: 'Check for expiry at the start of every handler, and count a certificate’s age from `activated`.',
-    },
-  ],
+  cause: [causeOf(neverDiscarded, checkExpiry), itemBlocked],
   goal: 'a site has an active certificate, and τ₁ + τ₂ passes several times',
   on: {
     ...lives.on,
@@ -166,12 +182,45 @@ export const certificatesExpire = property<Lives>({
       if (age < longAfter(state)) return state;
       state.exercised ||= state.wasActive;
       const count = status.certificates + status.dormant;
-      const left = several(count, 'death certificate');
-      const because = `${node} still counts ${left}, ${age} ms after the last activation.`;
-      return count === 0 ? state : new Violation({ facts: [state.ref, ref] }, because);
+      if (count === 0) return state;
+      const subject = noneLeft(status.certificates > 0 ? 'certificates' : 'dormant');
+      return new Violation({ facts: [state.ref, ref], subject }, neverDiscarded({ node, count, age }));
     },
   },
 });
+
+interface Sent extends KeyAt {
+  /** In ms. */
+  readonly activated: number;
+}
+
+const sendsOne = ({ node, key, activated }: Sent): string =>
+  `${node} sends a death certificate for ${showName(key)} that was activated at ${activated} ms`;
+
+const sentTooLate = violationKind(
+  (it: Sent & { now: number; tau1: number }) =>
+    `${sendsOne(it)}, but it is now ${Math.floor(it.now)} ms, and τ₁ is ${it.tau1} ms.`,
+);
+const activatedForNothing = violationKind(
+  (it: Sent) =>
+    `${sendsOne(it)}: at that time no site was asked to delete ${showName(it.key)}, ` +
+    `and no older item ${showName(it.key)} reached a site after τ₁.`,
+);
+const activeTooLong = violationKind(
+  ({ node, count, tau1 }: Count & { tau1: number }) =>
+    `${node} still has ${several(count, 'active death certificate')}, although τ₁ (${tau1} ms) has ` +
+    'passed since the last activation.',
+);
+const dormantTooLong = violationKind(
+  ({ node, count, lifetime }: Count & { lifetime: number }) =>
+    `${node} still has ${several(count, 'dormant death certificate')}, although τ₁ + τ₂ ` +
+    `(${lifetime} ms) has passed since the last activation.`,
+);
+const tooManyDormant = violationKind(
+  ({ dormant, retention, deletions }: Pick<Lives, 'dormant' | 'retention' | 'deletions'>) =>
+    `The sites' dormant certificates add up to at least ${dormant}, but r is ${retention}, so the ` +
+    `deletions in this run allow at most ${retention * deletions}.`,
+);
 
 export const certificatesOnTime = property<Lives>({
   ...lives,
@@ -181,63 +230,63 @@ export const certificatesOnTime = property<Lives>({
     'A certificate is sent only until τ₁ after its activation. ' +
     'After that, at most r sites keep it, dormant, and τ₁ + τ₂ after its activation no site does.',
   cause: [
-    { saying: ['no site was asked to delete'], ...finding(wrongAwakening) },
-    {
-      saying: ['but it is now'],
-      text: 'Check each certificate’s age just before you send it. A dormant one must stay out of the contents.',
-    },
-    {
-      saying: ['add up to'],
-      text: 'After τ₁, only the sites that a certificate lists in `sites` may keep it, and it may list only r.',
-    },
-    {
-      saying: ['has passed since the last activation'],
-      text: 'Check for expiry at the start of every handler, and count a certificate’s age from `activated`.',
-    },
+    causeOf(activatedForNothing, wrongAwakening),
+    causeOf(
+      sentTooLate,
+      'Check each certificate’s age just before you send it. A dormant one must stay out of the contents.',
+    ),
+    causeOf(
+      tooManyDormant,
+      'After τ₁, only the sites that a certificate lists in `sites` may keep it, and it may list only r.',
+    ),
+    causeOf<Count>([activeTooLong, dormantTooLong], checkExpiry),
   ],
   goal: 'a site has an active certificate, and τ₁ passes',
   on: {
     ...lives.on,
-    send(state, { node, message, at, ref }) {
+    send(state, fact) {
+      const { node, message, at, ref } = fact;
       const now = toMillis(at);
       const { tau1 } = state;
-      for (const { key, value, activated = 0 } of entriesOf(message)) {
+      for (const sent of entriesOf(message)) {
+        const { key, value, activated = 0 } = sent;
         if (value !== null) continue;
-        const because = `${node} sends a death certificate for ${showName(key)} that was activated at ${activated} ms`;
         if (now > activated + tau1 + grace)
           return new Violation(
-            { facts: [state.ref, ref] },
-            `${because}, but it is now ${Math.floor(now)} ms, and τ₁ is ${tau1} ms.`,
+            { facts: [state.ref, ref], subject: partOf(fact, sent) },
+            sentTooLate({ node, key, activated, now, tau1 }),
           );
         if ((state.moments[key] ?? []).some((it) => Math.abs(it - activated) <= grace)) continue;
-        const nothing =
-          `at that time no site was asked to delete ${showName(key)}, ` +
-          `and no older item ${showName(key)} reached a site after τ₁`;
-        return new Violation({ facts: [state.ref, ref] }, `${because}: ${nothing}.`);
+        const subject = 'activated' in sent ? partOf(fact, sent, 'activated') : partOf(fact, sent);
+        return new Violation({ facts: [state.ref, ref], subject }, activatedForNothing({ node, key, activated }));
       }
       return state;
     },
     observe(state, { node, status, at, ref }) {
       const { certificates, dormant } = status;
-      const { tau1, tau2, retention } = state;
+      const { tau1, tau2, retention, deletions } = state;
       const age = toMillis(at) - state.activated - grace;
-      state.dormant = dormant + (state.moment === at ? state.dormant : 0);
-      state.moment = at;
+      if (state.moment !== at) Object.assign(state, { moment: at, dormant: 0, keepers: [] });
+      state.dormant += dormant;
+      if (dormant > 0) state.keepers.push(node);
       state.exercised ||= state.wasActive && age > tau1;
-      const [because] = [
-        age > tau1 &&
-          certificates > 0 &&
-          `${node} still has ${several(certificates, 'active death certificate')}, although τ₁ (${tau1} ms) has ` +
-            'passed since the last activation.',
-        age > tau1 + tau2 &&
-          dormant > 0 &&
-          `${node} still has ${several(dormant, 'dormant death certificate')}, although τ₁ + τ₂ ` +
-            `(${tau1 + tau2} ms) has passed since the last activation.`,
-        state.dormant > retention * state.deletions &&
-          `The sites' dormant certificates add up to at least ${state.dormant}, but r is ${retention}, so the ` +
-            `deletions in this run allow at most ${retention * state.deletions}.`,
-      ].filter((it) => it !== false);
-      return because === undefined ? state : new Violation({ facts: [state.ref, ref] }, because);
+      const facts = [state.ref, ref] as const;
+      if (age > tau1 && certificates > 0)
+        return new Violation(
+          { facts, subject: noneLeft('certificates') },
+          activeTooLong({ node, count: certificates, tau1 }),
+        );
+      if (age > tau1 + tau2 && dormant > 0)
+        return new Violation(
+          { facts, subject: noneLeft('dormant') },
+          dormantTooLong({ node, count: dormant, lifetime: tau1 + tau2 }),
+        );
+      if (state.dormant <= retention * deletions) return state;
+      // The rule cannot tell which of these sites should have discarded its certificate.
+      return new Violation(
+        { facts, subject: { kind: 'status', path: ['dormant'] }, nodes: state.keepers },
+        tooManyDormant({ dormant: state.dormant, retention, deletions }),
+      );
     },
   },
 });

@@ -1,5 +1,6 @@
 /** Convergence: whether all copies end up equal. Judged from the answers to the `get`s that end every run. */
 import {
+  causeOf,
   entry,
   type Facts,
   type NodeId,
@@ -10,12 +11,27 @@ import {
   showName,
   typed,
   Violation,
+  violationKind,
 } from '#course';
+import type { GossipOutput } from '../../messages.ts';
 import { certificateNotKeptAnywhere, certificateRestamped } from '../causes/certificates.ts';
 import { entryNotKept, exchangesStop, notExchanged, notMailed, sumsCollide } from '../causes/exchanges.ts';
-import { finding } from '../causes/run.ts';
 import { type GossipTypes, isScripted } from '../protocol.ts';
-import { type Change, changeOf, compare, isSame, named, show, type Told, table, toldBy } from './entries.ts';
+import {
+  type Change,
+  changeOf,
+  compare,
+  type EntryAt,
+  isSame,
+  type KeyAt,
+  named,
+  show,
+  stamped,
+  type Told,
+  table,
+  toldBy,
+} from './entries.ts';
+import { exchangeOverdue } from './exchange-cycles.ts';
 
 const { property } = typed<GossipTypes>();
 
@@ -206,84 +222,136 @@ function outcomesOf(state: Ending): Outcome[] {
   );
 }
 
-function explained({ node, told, last }: Outcome): string {
-  const has = told === null ? named({ key: last.key, value: null }) : `${named(told)} with stamp ${show(told.stamp)}`;
+/** The entry is the latest one, and `has` is what the site ends up with. */
+interface Behind extends EntryAt {
+  readonly has: Told | null;
+}
+
+const behindOf = ({ node, told, last: { key, value, stamp } }: Outcome): Behind => ({
+  node,
+  key,
+  value,
+  stamp,
+  has: told,
+});
+
+function explained({ node, has, ...last }: Behind): string {
+  const own = has === null ? named({ key: last.key, value: null }) : stamped(has);
   const was = last.value === null ? `${showName(last.key)} was deleted` : `the latest is ${named(last)}`;
-  return `${node} ends up with ${has}; ${was} with stamp ${show(last.stamp)}.`;
+  return `${node} ends up with ${own}; ${was} with stamp ${show(last.stamp)}.`;
 }
 
-/** A further sentence, if the site sends the same checksum as one that has the latest entry. */
-function aboutSums({ nodes, answers, sums }: Ending, { node, last }: Outcome): string {
-  if (sums[node] === undefined) return '';
-  const other = nodes.find((it) => sums[it] === sums[node] && matches(answers[it]?.[last.key]?.told, last));
-  return other === undefined ? '' : ` ${node} and ${other} send the same checksum, although their copies differ.`;
+const endsBehind = violationKind(explained);
+const endsBehindWithSameSum = violationKind(
+  (it: Behind & { other: NodeId }) =>
+    `${explained(it)} ${it.node} and ${it.other} send the same checksum, although their copies differ.`,
+);
+const comesBackLate = violationKind(
+  (it: Behind & Lateness) =>
+    `${explained(it)} ${it.node} stores the obsolete copy ${it.afterMs} ms after the deletion. That is more ` +
+    `than τ₁ + τ₂ (${it.lifetimeMs} ms), but an awakening starts these periods again.`,
+);
+const changeUnanswered = violationKind(
+  ({ node, id }: { node: NodeId; id: string }) => `${node} received request ${showName(id)}, but never output updated.`,
+);
+const getUnanswered = violationKind(({ node, key }: KeyAt) => `${node} never answered the get for ${showName(key)}.`);
+
+/** A site that has the latest entry, and sends the same checksum as the one that lacks it. */
+function withSameSum({ nodes, answers, sums }: Ending, { node, last }: Outcome): NodeId | undefined {
+  if (sums[node] === undefined) return undefined;
+  return nodes.find((it) => sums[it] === sums[node] && matches(answers[it]?.[last.key]?.told, last));
 }
 
-/** A further sentence, if a deleted item is back so late that only an awakened certificate can stop it. */
-function aboutAwakening({ times }: Ending, { node, last }: Outcome): string {
+interface Lateness {
+  readonly afterMs: number;
+  readonly lifetimeMs: number;
+}
+
+/** Undefined unless a deleted item is back so late that only an awakened certificate can stop it. */
+function latenessOf({ times }: Ending, { node, last }: Outcome): Lateness | undefined {
   const [deleted, stored] = [times?.deleted[last.key], times?.stored[`${last.key} ${node}`]];
-  if (!times || last.value !== null || deleted === undefined || stored === undefined) return '';
-  if (stored - deleted <= times.lifetime) return '';
-  return (
-    ` ${node} stores the obsolete copy ${Math.round((stored - deleted) / 1000)} ms after the deletion. That is more ` +
-    `than τ₁ + τ₂ (${times.lifetime / 1000} ms), but an awakening starts these periods again.`
-  );
+  if (!times || last.value !== null || deleted === undefined || stored === undefined) return undefined;
+  if (stored - deleted <= times.lifetime) return undefined;
+  return { afterMs: Math.round((stored - deleted) / 1000), lifetimeMs: times.lifetime / 1000 };
 }
 
-const noAnswer = {
-  saying: ['never output updated', 'never answered the get'],
-  text: 'The handler of that request has no such output, or the output does not match the request.',
-};
+const noAnswer = causeOf<object>(
+  [changeUnanswered, getUnanswered],
+  'The handler of that request has no such output, or the output does not match the request.',
+);
 
 /** Of the rules that rest on anti-entropy. */
 const notRepaired = [
   noAnswer,
-  { saying: ['the same checksum'], ...finding(sumsCollide) },
-  finding(exchangesStop, entryNotKept, notExchanged),
+  causeOf(endsBehindWithSameSum, sumsCollide),
+  causeOf(exchangeOverdue, exchangesStop),
+  entryNotKept,
+  notExchanged,
 ];
+
+/** A site that has had the latest entry has output `stored` for it. It then fails to answer a get with it. */
+function missingOutput({ node, last: { key, value, stamp, sites } }: Outcome): Partial<GossipOutput> {
+  if (!sites.includes(node)) return { type: 'stored', key, value, stamp };
+  return { type: 'value', key, value, stamp: value === null ? null : stamp };
+}
 
 function behind(state: Ending): Overdue | undefined {
   const outcome = outcomesOf(state).find(({ told, last }) => !matches(told, last) && !state.overwritten[last.key]);
   if (outcome === undefined) return undefined;
   const { node, last } = outcome;
+  const other = withSameSum(state, outcome);
   return new Overdue(
     {
       nodes: [node],
       must: `learn the latest entry for ${showName(last.key)}`,
+      absent: { kind: 'output', pattern: missingOutput(outcome) },
       since: last.since,
     },
-    explained(outcome) + aboutSums(state, outcome),
+    other === undefined ? endsBehind(behindOf(outcome)) : endsBehindWithSameSum({ ...behindOf(outcome), other }),
   );
 }
+
+const awaitedAnswer = (node: NodeId, type: 'updated' | 'value', { id, ref }: Answer) =>
+  ({
+    nodes: [node],
+    must: `answer ${showName(id)}`,
+    absent: { kind: 'output', pattern: { type, id } },
+    since: ref,
+  }) as const;
 
 function unanswered({ nodes, owed, answers }: Ending): Overdue | undefined {
   for (const node of nodes) {
     const [change] = Object.values(owed[node] ?? {});
-    if (change !== undefined) {
-      const because = `${node} received request ${showName(change.id)}, but never output updated.`;
-      return new Overdue({ nodes: [node], must: `answer ${showName(change.id)}`, since: change.ref }, because);
-    }
-    const [key, get] = Object.entries(answers[node] ?? {}).find(([, { told }]) => told === undefined) ?? [];
-    if (get !== undefined) {
-      const because = `${node} never answered the get for ${showName(key ?? '')}.`;
-      return new Overdue({ nodes: [node], must: `answer ${showName(get.id)}`, since: get.ref }, because);
-    }
+    if (change !== undefined)
+      return new Overdue(awaitedAnswer(node, 'updated', change), changeUnanswered({ node, id: change.id }));
+    const [key = '', get] = Object.entries(answers[node] ?? {}).find(([, { told }]) => told === undefined) ?? [];
+    if (get !== undefined) return new Overdue(awaitedAnswer(node, 'value', get), getUnanswered({ node, key }));
   }
   return undefined;
 }
 
 /** Every site gets the latest entry. */
-const ending = (about: Omit<Rule, 'class'>) =>
+const ending = (rule: Omit<Rule, 'class'>) =>
   property<Ending>({
-    ...about,
+    ...rule,
     ...fold,
     class: 'liveness',
     kind: 'eventually',
     missing: (state) => unanswered(state) ?? behind(state),
   });
 
+function wentBack(state: Ending, outcome: Outcome): Violation {
+  const { told, ref, last } = outcome;
+  const field = told?.value === last.value ? 'stamp' : 'value';
+  const lateness = latenessOf(state, outcome);
+  return new Violation(
+    { facts: [ref], subject: { kind: 'output', path: [field], expected: { is: last[field] } }, effects: [last.since] },
+    lateness === undefined ? endsBehind(behindOf(outcome)) : comesBackLate({ ...behindOf(outcome), ...lateness }),
+  );
+}
+
 /** No site that has had the latest deletion, or the latest update, goes back on it for good, or shuts it out. */
-function lasting(change: 'a deletion' | 'an update', about: Rule) {
+function lasting(change: 'a deletion' | 'an update', rule: Rule) {
   const covered = (state: Ending) =>
     outcomesOf(state).filter(({ node, last }) =>
       last.value === null
@@ -291,7 +359,7 @@ function lasting(change: 'a deletion' | 'an update', about: Rule) {
         : change === 'an update' && (last.sites.includes(node) || state.restamped[`${last.key} ${node}`]),
     );
   return property<Ending>({
-    ...about,
+    ...rule,
     ...fold,
     class: 'safety',
     isGuarantee: true,
@@ -300,7 +368,7 @@ function lasting(change: 'a deletion' | 'an update', about: Rule) {
     exercised: (state) => covered(state).length > 0,
     atEnd(state) {
       const lost = covered(state).find(({ told, last }) => !state.latest[last.key]?.some((it) => matches(told, it)));
-      return lost && new Violation({ facts: [lost.ref] }, explained(lost) + aboutAwakening(state, lost));
+      return lost && wentBack(state, lost);
     },
   });
 }
@@ -311,7 +379,7 @@ export const mailArrives = ending({
     'If no mail is lost, every site ends up with the latest entry for every key, however the mail is reordered. ' +
     'Every request is answered.',
   source: 'Demers et al. 1987, §1.2: on receiving (v, t), a site replaces its own pair if that has a smaller timestamp',
-  cause: [noAnswer, finding(entryNotKept, notMailed)],
+  cause: [noAnswer, entryNotKept, notMailed],
   lecture: 'direct-mail',
 });
 
@@ -321,10 +389,7 @@ export const converges = ending({
     'Once updates stop and the sites can reach each other, every site ends up with the latest entry for every key. ' +
     'Every request is answered, and different copies have different sums.',
   source: 'Demers et al. 1987, §1.3: anti-entropy',
-  cause: [
-    ...notRepaired,
-    { saying: ['no site ever chooses'], text: 'Check the range of the random index into `this.peers`.' },
-  ],
+  cause: notRepaired,
   lecture: 'anti-entropy',
 });
 
@@ -345,7 +410,7 @@ export const staysDeleted = lasting('a deletion', {
     'An item that was deleted and has not been updated since does not come back for good, if its obsolete copies ' +
     'return within τ₁, or within τ₁ + τ₂ if a retention site is up. An awakening starts these periods again.',
   source: 'Demers et al. 1987, §2 and §2.1',
-  cause: [finding(certificateNotKeptAnywhere)],
+  cause: [certificateNotKeptAnywhere],
   lecture: 'death-certificates',
 });
 
@@ -354,6 +419,6 @@ export const reinstatedSurvives = lasting('an update', {
   id: 'reinstated-survives',
   rule: 'An item that was updated after its last deletion is not cancelled by a certificate.',
   source: 'Demers et al. 1987, §2.2: the activation timestamp',
-  cause: [finding(certificateRestamped, entryNotKept)],
+  cause: [certificateRestamped, entryNotKept],
   lecture: 'activation-timestamps',
 });

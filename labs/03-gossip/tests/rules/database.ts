@@ -2,24 +2,41 @@
  * Invariants of every site's copy, however entries travel. The safety rules accept any way to order equal times, as
  * long as all sites use the same one.
  */
-import { entry, type Facts, type NodeId, type Ref, showName, typed, Violation } from '#course';
-import { olderEntryWins, rolledBackByRestart, stampTooEarly } from '../causes/database.ts';
-import { finding } from '../causes/run.ts';
+import {
+  causeOf,
+  entry,
+  type Facts,
+  firstOf,
+  type NodeId,
+  type Ref,
+  showName,
+  typed,
+  Violation,
+  violationKind,
+} from '#course';
+import type { Stamp } from '../../messages.ts';
+import { olderEntryWins, rolledBackByRestart, stampTooEarly, takesFromMessage } from '../causes/database.ts';
+import type { Run } from '../causes/run.ts';
 import type { GossipTypes } from '../protocol.ts';
 import {
   type Change,
   changeOf,
   described,
+  type EntryAt,
   entriesOf,
-  handlers,
+  inRequestHandlers,
   isSame,
+  type KeyAt,
   named,
+  partOf,
   show,
+  stamped,
+  type Telling,
   type Told,
   table,
   toldBy,
 } from './entries.ts';
-import { first, nothingInvented } from './origins.ts';
+import { nothingInvented } from './origins.ts';
 
 const { property } = typed<GossipTypes>();
 
@@ -52,6 +69,30 @@ interface Outputs extends Copies {
   readonly ties: { [stamps: string]: { readonly node: NodeId; readonly ref: Ref } };
 }
 
+interface Replacement extends EntryAt {
+  /** Whether the site answers a get with the entry, or stores it. */
+  readonly isAnswer: boolean;
+  readonly before: Told;
+}
+
+const replacing = ({ node, isAnswer, before, ...told }: Replacement): string =>
+  `${node} ${isAnswer ? 'answers' : 'stores'} ${stamped(told)}; it already had ${named(before)} with`;
+
+const entryForgotten = violationKind(
+  ({ node, key, value }: Omit<EntryAt, 'stamp'>) =>
+    `${node} answers that it has ${named({ key, value: null })}; it had stored ${named({ key, value })}.`,
+);
+const valueChanged = violationKind(
+  (it: Replacement) => `${replacing(it)} the same stamp: two entries with one stamp, see \`stamps-rise\`.`,
+);
+const timeGoesBack = violationKind((it: Replacement) => `${replacing(it)} stamp ${show(it.before.stamp)}.`);
+const tieBrokenBothWays = violationKind(
+  (it: Replacement & { other: NodeId }) =>
+    `${replacing(it)} stamp ${show(it.before.stamp)}, which ${it.other} took to be the later one.`,
+);
+
+const rollbacks = [entryForgotten, valueChanged, timeGoesBack, tieBrokenBothWays];
+
 export const nothingRolledBack = property<Outputs>({
   id: 'nothing-rolled-back',
   class: 'safety',
@@ -60,7 +101,16 @@ export const nothingRolledBack = property<Outputs>({
     "A site's outputs about a key (`stored`, `updated`, `value`) never go back to an earlier stamp, not even after " +
     'a crash.',
   source: 'Demers et al. 1987, §1.1 and §1.3: a pair with a larger timestamp supersedes one with a smaller',
-  cause: [finding(stampTooEarly, olderEntryWins, rolledBackByRestart)],
+  cause: [
+    causeOf<KeyAt, Run>(rollbacks, stampTooEarly),
+    causeOf(timeGoesBack, olderEntryWins),
+    causeOf(
+      tieBrokenBothWays,
+      'The two times are equal. Every site must break such a tie in the same way, by position in `nodes`.',
+      { if: takesFromMessage },
+    ),
+    causeOf<KeyAt, Run>(rollbacks, rolledBackByRestart),
+  ],
   lecture: 'the-database-and-its-stamps',
   kind: 'always',
   goal: 'a site replaces its entry for a key with a later one',
@@ -92,32 +142,48 @@ export const nothingRolledBack = property<Outputs>({
       if (told !== undefined) return advance(state, told, fact);
       const held = state.held[node]?.[output.key];
       if (held === undefined) return state;
-      const none = named({ key: output.key, value: null });
       return new Violation(
-        { facts: [held.ref, ref] },
-        `${node} answers that it has ${none}; it had stored ${named(held)}.`,
+        { facts: [held.ref, ref], subject: { kind: 'output', path: ['stamp'], expected: { isNot: null } } },
+        entryForgotten({ node, key: held.key, value: held.value }),
       );
     },
   },
 });
 
+const replacementOf = ({ node, value: output }: Output, told: Told, before: Told): Replacement => ({
+  ...told,
+  node,
+  isAnswer: output.type === 'value',
+  before,
+});
+
 /** The site reports that it has this entry now. */
-function advance(state: Outputs, told: Told, { node, ref, value: output }: Output): Outputs | Violation {
+function advance(state: Outputs, told: Told, fact: Output): Outputs | Violation {
+  const { node, ref } = fact;
   const site = state.held[node] ?? {};
   const held = site[told.key];
   site[told.key] = heldOf(told, ref);
   if (held === undefined || (isSame(told.stamp, held.stamp) && told.value === held.value)) return state;
-  const old = show(held.stamp);
-  const now = show(told.stamp);
-  const violation = (rest: string, before = held.ref) => {
-    const has = `${node} ${output.type === 'value' ? 'answers' : 'stores'} ${named(told)} with stamp ${now}`;
-    return new Violation({ facts: [before, ref] }, `${has}; it already had ${named(held)} with ${rest}.`);
-  };
-  if (old === now) return violation('the same stamp: two entries with one stamp, see `stamps-rise`');
-  if (told.stamp.time < held.stamp.time) return violation(`stamp ${old}`);
+  if (isSame(told.stamp, held.stamp))
+    return new Violation(
+      { facts: [held.ref, ref], subject: { kind: 'output', path: ['stamp'], expected: { isNot: held.stamp } } },
+      valueChanged(replacementOf(fact, told, held)),
+    );
+  if (told.stamp.time < held.stamp.time) {
+    const expected = { atLeast: held.stamp.time };
+    return new Violation(
+      { facts: [held.ref, ref], subject: { kind: 'output', path: ['stamp', 'time'], expected } },
+      timeGoesBack(replacementOf(fact, told, held)),
+    );
+  }
   if (told.stamp.time === held.stamp.time) {
+    const [old, now] = [show(held.stamp), show(told.stamp)];
     const other = state.ties[`${told.key} ${now} ${old}`];
-    if (other !== undefined) return violation(`stamp ${old}, which ${other.node} took to be the later one`, other.ref);
+    if (other !== undefined)
+      return new Violation(
+        { facts: [other.ref, ref], nodes: [...new Set([node, other.node])], effects: [held.ref] },
+        tieBrokenBothWays({ ...replacementOf(fact, told, held), other: other.node }),
+      );
     state.ties[`${told.key} ${old} ${now}`] ??= { node, ref };
   }
   state.replaced = true;
@@ -129,6 +195,20 @@ interface Stamps extends Copies {
   readonly used: { [stamp: string]: Held };
 }
 
+const namesAnotherSite = violationKind(
+  ({ node, id, stamp }: { node: NodeId; id: string; stamp: Stamp }) =>
+    `${node} gives its update ${showName(id)} the stamp ${show(stamp)}, which names another site.`,
+);
+export const stampNotLater = violationKind(
+  ({ node, before, ...told }: EntryAt & { before: Told }) =>
+    `${node} gives ${named(told)} the stamp ${show(told.stamp)}, which is not later than ${show(before.stamp)} of ` +
+    `its previous entry (${described(before)}).`,
+);
+const stampUsedTwice = violationKind(
+  ({ before, ...told }: Told & { before: Told }) =>
+    `The stamp ${show(told.stamp)} is assigned twice: to ${named(before)} and to ${named(told)}.`,
+);
+
 export const stampsRise = property<Stamps>({
   id: 'stamps-rise',
   class: 'safety',
@@ -138,11 +218,11 @@ export const stampsRise = property<Stamps>({
     'of that entry, and has never been issued for another value of the key.',
   source: 'Demers et al. 1987, §1.1: a globally unique timestamp for every update',
   cause: [
-    {
-      saying: ['names another site'],
-      text: 'The `site` of a new stamp must be `this.self`, whichever site made the entry that it replaces.',
-    },
-    finding(stampTooEarly),
+    causeOf(
+      namesAnotherSite,
+      'The `site` of a new stamp must be `this.self`, whichever site made the entry that it replaces.',
+    ),
+    stampTooEarly,
   ],
   lecture: 'the-database-and-its-stamps',
   kind: 'always',
@@ -150,8 +230,8 @@ export const stampsRise = property<Stamps>({
   exercised: ({ replaced }) => replaced,
   initial: (context) => ({ ...copies(context), used: table() }),
   on: {
-    ...handlers<Change, Stamps>(changeOf, () => undefined),
-    send: (state, fact) => first(entriesOf(fact.message), (told) => usedTwice(state, told, fact)) ?? state,
+    ...inRequestHandlers<Change, Stamps>(changeOf, () => undefined),
+    send: (state, fact) => firstOf(entriesOf(fact.message), (told) => usedTwice(state, told, fact)) ?? state,
     output(state, fact) {
       const { node, ref, value: output } = fact;
       const change = state.owed[node];
@@ -159,11 +239,11 @@ export const stampsRise = property<Stamps>({
         const { id, stamp } = output;
         if (change?.id !== id) return state;
         delete state.owed[node];
-        if (stamp.site !== node) {
-          const name = showName(id);
-          const because = `${node} gives its update ${name} the stamp ${show(stamp)}, which names another site.`;
-          return new Violation({ facts: [change.ref, ref] }, because);
-        }
+        if (stamp.site !== node)
+          return new Violation(
+            { facts: [change.ref, ref], subject: { kind: 'output', path: ['stamp', 'site'], expected: { is: node } } },
+            namesAnotherSite({ node, id, stamp }),
+          );
         const told = { key: change.key, value: change.value, stamp };
         return usedTwice(state, told, fact) ?? notLater(state, told, fact) ?? state;
       }
@@ -187,21 +267,22 @@ export const databaseRules = [nothingInvented, nothingRolledBack, stampsRise];
 function notLater({ held }: Stamps, told: Told, { node, ref }: Output): Violation | undefined {
   const before = held[node]?.[told.key];
   if (before === undefined || told.stamp.time >= before.stamp.time) return undefined;
-  const because =
-    `${node} gives ${named(told)} the stamp ${show(told.stamp)}, which is not later than ${show(before.stamp)} of ` +
-    `its previous entry (${described(before)}).`;
-  return new Violation({ facts: [before.ref, ref] }, because);
+  const expected = { atLeast: before.stamp.time };
+  return new Violation(
+    { facts: [before.ref, ref], subject: { kind: 'output', path: ['stamp', 'time'], expected } },
+    stampNotLater({ ...told, node, before }),
+  );
 }
 
 /** Looks only at the site that issued the stamp, because others may have altered the entry (see `nothing-invented`). */
-function usedTwice(
-  { used }: Stamps,
-  { key, value, stamp }: Told,
-  { node, ref }: Output | Facts<GossipTypes>['send'],
-): Violation | undefined {
+function usedTwice({ used }: Stamps, told: Told, fact: Telling): Violation | undefined {
+  const { key, value, stamp } = told;
+  const { node, ref } = fact;
   if (stamp.site !== node) return undefined;
   const before = entry(used, `${key} ${show(stamp)}`, { key, value, stamp, ref });
   if (before.value === value) return undefined;
-  const because = `The stamp ${show(stamp)} is assigned twice: to ${named(before)} and to ${named({ key, value })}.`;
-  return new Violation({ facts: [before.ref, ref] }, because);
+  return new Violation(
+    { facts: [before.ref, ref], subject: { ...partOf(fact, told, 'stamp'), expected: { isNot: stamp } } },
+    stampUsedTwice({ key, value, stamp, before }),
+  );
 }

@@ -3,12 +3,29 @@
  * casts in the rules are safe.
  */
 
-import { type Facts, type Loose, type NodeId, type Ref, type Rule, showName, type Violation } from '#course';
+import {
+  type DetailedViolation,
+  type Facts,
+  type Loose,
+  type NodeId,
+  type NodeView,
+  type Ref,
+  type Rule,
+  type Subject,
+  showName,
+  type Violation,
+} from '#course';
 import type { CertificateRequest, Entry, Stamp } from '../../messages.ts';
 import type { GossipTypes } from '../protocol.ts';
 
 /** What a site reports about a key. A null `value` is a death certificate. */
 export type Told = Pick<Entry, 'key' | 'value' | 'stamp'>;
+
+/** A site, and an entry or a key that it has got wrong. Most kinds of violation have these details. */
+export interface EntryAt extends Told {
+  readonly node: NodeId;
+}
+export type KeyAt = Pick<EntryAt, 'node' | 'key'>;
 
 export const show = (stamp: Stamp): string => `(${stamp.time}, ${stamp.site})`;
 
@@ -20,12 +37,26 @@ export const named = ({ key, value }: Pick<Entry, 'key' | 'value'>): string =>
 export const described = (entry: Pick<Entry, 'key' | 'value'>): string =>
   entry.value === null ? `certificate for ${showName(entry.key)}` : named(entry);
 
-/** The first of these keys that the sentence names. A word after "=" is a value, and "k is 3" is about the option. */
-export function keyIn(sentence: string, keys: Iterable<string>): string | undefined {
-  const shown = new Map(Array.from(keys, (key) => [showName(key), key]));
-  const words = sentence.replaceAll('k is ', '').match(/(= )?("(\\.|[^"])*"( \(\d+ characters\))?|[\w./#-]+)/g) ?? [];
-  return words.map((word) => shown.get(word) ?? shown.get(word.replace(/\.$/, ''))).find((key) => key !== undefined);
+/** What a violation says about the entry that it concerns: its details, or the output or message that it is about. */
+export function entryOf({ details, absent, subject }: DetailedViolation): Partial<Told> {
+  if ('key' in details) return details;
+  const effect = Object(absent?.pattern ?? (subject?.kind === 'output' ? subject.value : undefined));
+  return effect.entry ?? effect.entries?.[0] ?? effect;
 }
+
+/** The key that a violation concerns. A script may wait for a value alone, because only one key ever has it. */
+export function keyOf(violation: DetailedViolation, nodes: readonly NodeView<GossipTypes>[]): string | undefined {
+  const { key, value } = entryOf(violation);
+  if (key !== undefined) return key;
+  const changes = nodes.flatMap(({ requests }) =>
+    requests.flatMap(({ request }) => changeOf(request, { ref: 0 }) ?? []),
+  );
+  const arrived = nodes.flatMap(({ received }) => received.flatMap(({ message }) => entriesOf(message)));
+  return [...changes, ...arrived].find((it) => it.value === value)?.key;
+}
+
+/** "x = v3 with stamp (5, n1)" */
+export const stamped = (told: Told): string => `${named(told)} with stamp ${show(told.stamp)}`;
 
 export const isSame = (a: Stamp, b: Stamp): boolean => a.time === b.time && a.site === b.site;
 
@@ -56,6 +87,17 @@ export function entriesOf(message: Loose<GossipTypes['message']>): readonly Entr
   return entry === undefined ? entries : [entry];
 }
 
+/** The site outputs or sends an entry. */
+export type Telling = Facts<GossipTypes>['output' | 'send'];
+
+/** The subject of a violation: one of the entries in this output or message, or a field of it. */
+export function partOf(fact: Telling, told: Told, ...field: readonly string[]): Subject {
+  if (!('message' in fact)) return { kind: 'output', path: field };
+  const { message } = fact;
+  const entry = message.type === 'mail' ? ['entry'] : ['entries', entriesOf(message).indexOf(told)];
+  return { kind: 'send', path: [...entry, ...field] };
+}
+
 /** A change that the application requests. The value of a deletion is null. */
 export interface Change extends Pick<Entry, 'key' | 'value'> {
   readonly id: string;
@@ -84,7 +126,7 @@ interface Owing<Debt> {
  * violation if something is left undone. A handler has ended when the site's next event starts. A crash cancels the
  * debt.
  */
-export function handlers<Debt, State extends Owing<Debt>>(
+export function inRequestHandlers<Debt, State extends Owing<Debt>>(
   debtOf: (request: CertificateRequest, fact: Facts<GossipTypes>['request'], state: State) => Debt | undefined,
   unpaid: (
     debt: Debt,

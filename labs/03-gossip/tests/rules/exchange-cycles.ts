@@ -1,5 +1,6 @@
 /** How often sites start an exchange, and with whom: in part B, and behind the rumours of part C. */
 import {
+  causeOf,
   eventOf,
   type Micros,
   type NodeId,
@@ -10,9 +11,9 @@ import {
   toMillis,
   typed,
   Violation,
+  violationKind,
 } from '#course';
 import { cyclesTooShort, exchangesStop } from '../causes/exchanges.ts';
-import { finding } from '../causes/run.ts';
 import type { CycleTypes } from '../protocol.ts';
 import { ruleOf, table } from './entries.ts';
 
@@ -39,14 +40,31 @@ interface Beginning {
 /** After this many exchanges, a site that chooses at random has contacted each of three others. */
 const many = 50;
 
+type Schedule = Pick<Beginnings, 'every' | 'period'>;
+
 /** How many cycles have elapsed. */
 const cyclesAt = ({ period }: Beginnings, { cycles }: Beginning, at: Micros): number =>
   period === null ? cycles : toMillis(at) / period;
 
 /** With timers, the rules measure time, and the site may have run fewer cycles than that time allows. */
-const unitOf = ({ period }: Beginnings): string => (period === null ? 'cycle' : 'period');
+const unitOf = ({ period }: Schedule): string => (period === null ? 'cycle' : 'period');
 
 const often = (every: number) => (every === 1 ? 'in every cycle' : `every ${every} cycles`);
+
+export const exchangeOverdue = violationKind(
+  (it: Schedule & { node: NodeId; idle: number }) =>
+    `${it.node} has not started an exchange for ${Math.floor(it.idle)} ${unitOf(it)}s; ` +
+    `it should start one ${often(it.every)}.`,
+);
+const partnerLeftOut = violationKind(
+  ({ node, begun, left }: { node: NodeId; begun: number; left: NodeId }) =>
+    `${node} has started ${begun} exchanges, but none with ${left}.`,
+);
+
+/** Also for the statistical tests of the choice of partner. */
+export const wrongPartnerRange = 'Check the range of the random index into `this.peers`.';
+
+const startOfExchange = { kind: 'send', types: ['checksum', 'contents'] } as const;
 
 /**
  * For worlds without crashes. Any unprompted message starts an exchange, unless it is a rumour or an answer to one.
@@ -75,11 +93,12 @@ const beginnings = (rule: Rule, isExact: boolean) =>
         // A timer may be reset a little early or late.
         const most = isExact ? 1.25 * state.every + 0.75 : 20 * state.every;
         if (idle > most && Object.keys(state.sites).length > 1) {
-          const because =
-            `${node} has not started an exchange for ${Math.floor(idle)} ${unitOf(state)}s; ` +
-            `it should start one ${often(state.every)}.`;
+          const { every, period } = state;
           const since = site.begun === 0 ? 'start' : site.ref;
-          return new Overdue({ nodes: [node], must: 'start an exchange', since }, because);
+          return new Overdue(
+            { nodes: [node], must: 'start an exchange', absent: startOfExchange, since },
+            exchangeOverdue({ node, idle, every, period }),
+          );
         }
         if (request.type === 'cycle') site.cycles++;
         else site.event = eventOf(ref);
@@ -101,16 +120,21 @@ const beginnings = (rule: Rule, isExact: boolean) =>
         site.ref = ref;
         site.partners[to] = true;
         state.exercised ||= site.begun > 1;
+        if (!isExact) return state;
+        const { begun } = site;
+        if (begun > 2 + (1.2 * now) / state.every) {
+          const elapsed = now <= 1 ? `one ${unitOf(state)}` : `${Math.ceil(now)} ${unitOf(state)}s`;
+          return new Violation(
+            { facts: [before, ref] },
+            `${node} has started ${begun} exchanges within ${elapsed}; it should start one ${often(state.every)}.`,
+          );
+        }
         const left = Object.keys(state.sites).find((it) => it !== node && site.partners[it] !== true);
-        const elapsed = now <= 1 ? `one ${unitOf(state)}` : `${Math.ceil(now)} ${unitOf(state)}s`;
-        const because =
-          site.begun > 2 + (1.2 * now) / state.every
-            ? `${node} has started ${site.begun} exchanges within ${elapsed}; ` +
-              `it should start one ${often(state.every)}.`
-            : site.begun >= many && left !== undefined
-              ? `${node} has started ${site.begun} exchanges, but none with ${left}.`
-              : undefined;
-        return because === undefined || !isExact ? state : new Violation({ facts: [before, ref] }, because);
+        if (begun < many || left === undefined) return state;
+        return new Violation(
+          { facts: [before, ref], absent: { ...startOfExchange, to: [left] }, due: [0, ref] },
+          partnerLeftOut({ node, begun, left }),
+        );
       },
     },
   });
@@ -126,10 +150,7 @@ export const regularExchanges = beginnings(
       'A site starts one exchange in each cycle (in part C, every `antiEntropy` cycles), and keeps returning to ' +
       'every other site.',
     source: 'Demers et al. 1987, §1.3: every site regularly chooses another site at random',
-    cause: [
-      { saying: ['but none with', 'never chooses'], text: 'Check the range of the random index into `this.peers`.' },
-      finding(exchangesStop, cyclesTooShort),
-    ],
+    cause: [causeOf(partnerLeftOut, wrongPartnerRange), causeOf(exchangeOverdue, exchangesStop), cyclesTooShort],
     lecture: 'anti-entropy',
   },
   true,

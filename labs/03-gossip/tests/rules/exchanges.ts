@@ -1,12 +1,29 @@
 /** What sites may send: mail (part A), exchanges (part B), and the exchanges that back up rumours (part C). */
-import { type NodeId, type Ref, type Rule, typed, Violation } from '#course';
-import { entryNotKept, needlessContents, notExchanged, sumsCollide, wrongDirection } from '../causes/exchanges.ts';
-import { finding } from '../causes/run.ts';
+import {
+  causeOf,
+  eventOf,
+  type NodeId,
+  type Ref,
+  type Rule,
+  type Subject,
+  typed,
+  Violation,
+  violationKind,
+} from '#course';
+import {
+  type Collision,
+  entryNotKept,
+  needlessContents,
+  notExchanged,
+  sumsCollide,
+  wrongDirection,
+} from '../causes/exchanges.ts';
+import { isWaiting, type Run } from '../causes/run.ts';
 import { type ExchangeTypes, type GossipTypes, isScripted, type MailTypes } from '../protocol.ts';
 import { converges } from './convergence.ts';
-import { handlers, named, ruleOf, show, table, toldBy } from './entries.ts';
+import { type EntryAt, inRequestHandlers, named, ruleOf, show, table, toldBy } from './entries.ts';
 
-const { cause, property } = typed<GossipTypes>();
+const { property } = typed<GossipTypes>();
 
 interface Mailing {
   readonly key: string;
@@ -22,6 +39,24 @@ interface Mailings {
   complete: boolean;
 }
 
+interface Mail extends Pick<EntryAt, 'node' | 'key' | 'value'> {
+  readonly to: NodeId | undefined;
+}
+
+const mailOmitted = violationKind(
+  (it: Mail) => `${it.node} received the update ${named(it)}, but its handler returned without mailing it to ${it.to}.`,
+);
+const mailUnasked = violationKind(
+  (it: Mail) => `${it.node} mails ${named(it)} to ${it.to}, but was not asked to make that update.`,
+);
+const mailRepeated = violationKind((it: Mail) => `${it.node} mails ${named(it)} to ${it.to} again, or to itself.`);
+
+/** The mail has this key, and differs from the update that the site is handling. */
+function alteredField(update: Mailing, key: string): Subject {
+  const field = key === update.key ? 'value' : 'key';
+  return { kind: 'send', path: ['entry', field], expected: { is: update[field] } };
+}
+
 export const mailToAll = typed<MailTypes>().property<Mailings>({
   id: 'mail-to-all',
   class: 'cost',
@@ -30,15 +65,11 @@ export const mailToAll = typed<MailTypes>().property<Mailings>({
     'sites. No site sends anything else.',
   source: 'Demers et al. 1987, §1.2: n messages for an update',
   cause: [
-    cause({
-      saying: ['not asked to make that update'],
-      if: ({ second }) => second?.message !== undefined,
-      text: 'A site that receives mail must only store it, and neither forward nor answer it.',
+    causeOf(mailUnasked, 'A site that receives mail must only store it, and neither forward nor answer it.', {
+      if: ({ second }: Run) => second?.message !== undefined,
     }),
-    cause({
-      saying: ['again, or to itself'],
-      if: ({ second }) => second?.sends.some(({ to }) => to === second.node) ?? false,
-      text: '`this.nodes` includes the site itself. `this.peers` does not.',
+    causeOf(mailRepeated, '`this.nodes` includes the site itself. `this.peers` does not.', {
+      if: ({ second }: Run) => second?.sends.some(({ to }) => to === second.node) ?? false,
     }),
   ],
   lecture: 'direct-mail',
@@ -47,27 +78,30 @@ export const mailToAll = typed<MailTypes>().property<Mailings>({
   exercised: ({ complete }) => complete,
   initial: ({ nodes }) => ({ nodes, owed: table(), complete: false }),
   on: {
-    ...handlers<Mailing, Mailings>(
+    ...inRequestHandlers<Mailing, Mailings>(
       (request, { node, ref }, { nodes }) =>
         request.type === 'update'
           ? { key: request.key, value: request.value, ref, left: nodes.filter((it) => it !== node) }
           : undefined,
       ({ ref, left, ...entry }, fact) => {
-        const because =
-          `${fact.node} received the update ${named(entry)}, but its handler returned without mailing ` +
-          `it to ${left[0]}.`;
-        return left.length === 0 ? undefined : new Violation({ facts: [ref, fact.ref] }, because);
+        if (left.length === 0) return undefined;
+        const absent = { kind: 'send', pattern: { type: 'mail', entry }, to: left } as const;
+        return new Violation(
+          { facts: [ref, fact.ref], absent, due: [ref, ref] },
+          mailOmitted({ ...entry, node: fact.node, to: left[0] }),
+        );
       },
     ),
     send(state, { node, to, message, ref }) {
       const mailing = state.owed[node];
-      const { entry } = message;
-      const index = mailing?.left.indexOf(to) ?? -1;
-      const violation = (because: string) =>
-        new Violation({ facts: [mailing?.ref ?? ref, ref] }, `${node} mails ${named(entry)} to ${to}${because}.`);
-      if (mailing === undefined || entry.key !== mailing.key || entry.value !== mailing.value)
-        return violation(', but was not asked to make that update');
-      if (index < 0) return violation(' again, or to itself');
+      const { key, value } = message.entry;
+      if (mailing === undefined || key !== mailing.key || value !== mailing.value)
+        return new Violation(
+          { facts: [mailing?.ref ?? ref, ref], subject: mailing && alteredField(mailing, key) },
+          mailUnasked({ node, key, value, to }),
+        );
+      const index = mailing.left.indexOf(to);
+      if (index < 0) return new Violation({ facts: [mailing.ref, ref] }, mailRepeated({ node, key, value, to }));
       mailing.left.splice(index, 1);
       state.complete ||= mailing.left.length === 0;
       return state;
@@ -98,13 +132,7 @@ export const checksumFirst = property<Costs>({
     `Equal copies have equal sums, and an exchange between them takes at most ${exchangeMax} characters of ` +
     'messages, however large the database is.',
   source: 'Demers et al. 1987, §1.3: exchange checksums first, compare the databases only if they disagree',
-  cause: [
-    {
-      saying: ['their sums differ'],
-      text: 'The sum must depend only on the entries that a site shares now, not on their order or its history.',
-    },
-    finding(needlessContents),
-  ],
+  cause: [needlessContents],
   lecture: 'checksums',
   kind: 'atMost',
   goal: `an exchange starts when all copies are equal, with ${itemsMin} items or more`,
@@ -147,7 +175,7 @@ export const exchangeDirection: Rule = {
     'In pull, they travel the other way. In push-pull, they travel both ways. ' +
     'One exchange resolves every difference in its direction.',
   source: 'Demers et al. 1987, §1.3: ResolveDifference in three forms',
-  cause: [finding(wrongDirection), { saying: ['did not store'], ...finding(entryNotKept, notExchanged) }],
+  cause: [wrongDirection, { text: entryNotKept, if: isWaiting }, { text: notExchanged, if: isWaiting }],
   lecture: 'push-pull-and-both',
 };
 
@@ -158,11 +186,17 @@ interface Sums {
   readonly copies: { [sum: string]: { readonly node: NodeId; readonly copy: string; readonly ref: Ref } };
 }
 
+const sameSumObserved = violationKind(({ node, other }: Collision) =>
+  other === node
+    ? `${node} had different copies at two times, but the same sum.`
+    : `${other} and ${node} had different copies but equal sums.`,
+);
+
 /** For worlds without crashes, in which sites are observed. */
 export const sumsTell = typed<ExchangeTypes>().property<Sums>({
   ...ruleOf(converges),
   source: 'Demers et al. 1987, §1.3: checksums',
-  cause: [finding(sumsCollide)],
+  cause: [causeOf(sameSumObserved, sumsCollide)],
   lecture: 'checksums',
   kind: 'always',
   goal: 'two different copies are observed',
@@ -183,11 +217,15 @@ export const sumsTell = typed<ExchangeTypes>().property<Sums>({
       const { sum } = status;
       const copy = JSON.stringify(Object.entries(held[node] ?? {}).sort());
       const other = copies[sum] ?? { node, copy, ref };
-      const because =
-        other.node === node
-          ? `${node} had different copies at two times, but the same sum.`
-          : `${other.node} and ${node} had different copies but equal sums.`;
-      if (other.copy !== copy) return new Violation({ facts: [other.ref, ref] }, because);
+      if (other.copy !== copy)
+        return new Violation(
+          {
+            facts: [other.ref, ref],
+            subject: { kind: 'status', path: ['sum'], expected: { isNot: sum } },
+            nodes: [...new Set([node, other.node])],
+          },
+          sameSumObserved({ node, other: other.node, observed: [eventOf(ref), eventOf(other.ref)] }),
+        );
       copies[sum] = other;
       return state;
     },

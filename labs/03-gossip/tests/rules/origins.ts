@@ -1,9 +1,24 @@
 /** Every entry that a site stores or sends comes from a real update. */
-import { entry, type Facts, type NodeId, type Ref, showName, typed, Violation } from '#course';
+import { causeOf, entry, firstOf, type NodeId, type Ref, showName, typed, Violation, violationKind } from '#course';
+import type { Stamp } from '../../messages.ts';
 import { entryAltered } from '../causes/database.ts';
-import { finding } from '../causes/run.ts';
+import type { Run } from '../causes/run.ts';
 import { type GossipTypes, isScripted } from '../protocol.ts';
-import { type Change, changeOf, entriesOf, named, show, type Told, table, toldBy } from './entries.ts';
+import {
+  type Change,
+  changeOf,
+  type EntryAt,
+  entriesOf,
+  isSame,
+  named,
+  partOf,
+  show,
+  stamped,
+  type Telling,
+  type Told,
+  table,
+  toldBy,
+} from './entries.ts';
 
 const { property } = typed<GossipTypes>();
 
@@ -12,7 +27,7 @@ interface Asked extends Omit<Change, 'id'> {
   /** The same value may be assigned to a key several times. */
   times: number;
   /** The stamps that it has been seen with. */
-  readonly stamps: string[];
+  readonly stamps: Stamp[];
 }
 
 interface Origins {
@@ -28,6 +43,22 @@ const originOf = (site: NodeId, { key, value }: Pick<Told, 'key' | 'value'>) => 
 const askedOf = ({ asked }: Origins, site: NodeId, { key, value }: Pick<Told, 'key' | 'value'>, ref: Ref): Asked =>
   entry(asked, originOf(site, { key, value }), { site, key, value, ref, times: 0, stamps: [] });
 
+const hasStamp = ({ stamps }: Asked, stamp: Stamp): boolean => stamps.some((it) => isSame(it, stamp));
+
+const neverRequested = violationKind(
+  (it: EntryAt) => `${it.node} has ${stamped(it)}, but no such update was requested at ${it.stamp.site}.`,
+);
+
+/** `stamps`: one for each time that the change was requested. */
+const restamped = violationKind(({ node, key, value, stamp, stamps }: EntryAt & { stamps: readonly Stamp[] }) => {
+  const made = value === null ? `${showName(key)} was deleted` : `${named({ key, value })} was updated`;
+  const [often, count] = stamps.length === 1 ? ['once', 'two'] : [`${stamps.length} times`, stamps.length + 1];
+  return (
+    `${made} ${often} at ${stamp.site}, but has ${count} stamps: ` +
+    `${stamps.map(show).join(', ')}, and at ${node} ${show(stamp)}.`
+  );
+});
+
 export const nothingInvented = property<Origins>({
   id: 'nothing-invented',
   class: 'safety',
@@ -36,7 +67,7 @@ export const nothingInvented = property<Origins>({
     'A site stores, sends and returns only updates that the application requested, each with its key, value, site ' +
     'and a single stamp.',
   source: 'Demers et al. 1987, §1.1: only the site where an update is made initiates a change to the database',
-  cause: [finding(entryAltered)],
+  cause: [causeOf<EntryAt, Run>([neverRequested, restamped], entryAltered)],
   lecture: 'the-database-and-its-stamps',
   kind: 'always',
   goal: 'a site stores an update that was made at another',
@@ -54,11 +85,11 @@ export const nothingInvented = property<Origins>({
       // What a scripted site sends stands for an update that was requested there.
       for (const told of isScripted(from) ? entriesOf(message) : []) {
         const asked = askedOf(state, told.stamp.site, told, ref);
-        if (!asked.stamps.includes(show(told.stamp))) asked.times = asked.stamps.push(show(told.stamp));
+        if (!hasStamp(asked, told.stamp)) asked.times = asked.stamps.push(told.stamp);
       }
       return state;
     },
-    send: (state, fact) => first(entriesOf(fact.message), (told) => foreign(state, told, fact)) ?? state,
+    send: (state, fact) => firstOf(entriesOf(fact.message), (told) => foreign(state, told, fact)) ?? state,
     output(state, fact) {
       const { node } = fact;
       const output = fact.value;
@@ -77,33 +108,27 @@ export const nothingInvented = property<Origins>({
   },
 });
 
-export const first = (
-  entries: readonly Told[],
-  violationOf: (told: Told) => Violation | undefined,
-): Violation | undefined => entries.map(violationOf).find((found) => found !== undefined);
-
-function foreign(
-  { asked }: Origins,
-  told: Told,
-  { node, ref }: Facts<GossipTypes>['output'] | Facts<GossipTypes>['send'],
-) {
-  const { value, stamp } = told;
+function foreign({ asked }: Origins, told: Told, fact: Telling): Violation | undefined {
+  const { key, value, stamp } = told;
+  const { node, ref } = fact;
   const origin = asked[originOf(stamp.site, told)];
   if (origin === undefined) {
-    const has = `${node} has ${named(told)} with stamp ${show(stamp)}`;
-    const because = `${has}, but no such update was requested at ${stamp.site}.`;
     const like = Object.values(asked).find((it) => value !== null && it.value === value);
-    return new Violation({ facts: [like?.ref ?? ref, ref] }, because);
+    // Any of the key, the value and the site may be the field that is wrong.
+    return new Violation(
+      { facts: [like?.ref ?? ref, ref], subject: partOf(fact, told) },
+      neverRequested({ node, key, value, stamp }),
+    );
   }
   const { stamps, times } = origin;
-  if (stamps.includes(show(stamp))) return undefined;
+  if (hasStamp(origin, stamp)) return undefined;
   if (stamps.length < times) {
-    stamps.push(show(stamp));
+    // A copy, so that the order of the program's fields does not tell two states apart.
+    stamps.push({ time: stamp.time, site: stamp.site });
     return undefined;
   }
-  const made = told.value === null ? `${showName(told.key)} was deleted` : `${named(told)} was updated`;
-  const because =
-    `${made} ${times === 1 ? 'once' : `${times} times`} at ${stamp.site}, but has ` +
-    `${times === 1 ? 'two' : times + 1} stamps: ${stamps.join(', ')}, and at ${node} ${show(stamp)}.`;
-  return new Violation({ facts: [origin.ref, ref] }, because);
+  return new Violation(
+    { facts: [origin.ref, ref], subject: { ...partOf(fact, told, 'stamp'), expected: { oneOf: stamps } } },
+    restamped({ node, key, value, stamp, stamps }),
+  );
 }

@@ -1,8 +1,18 @@
 /** What a site says about itself: its outputs and its status. A mistake here does no harm to the database. */
-import { type Facts, type NodeId, type Ref, showName, typed, Violation } from '#course';
+import {
+  causeOf,
+  type Facts,
+  firstOf,
+  type NodeId,
+  type Ref,
+  showName,
+  typed,
+  Violation,
+  violationKind,
+} from '#course';
 import type { CertificateStatus } from '../../messages.ts';
 import { type GossipTypes, isScripted } from '../protocol.ts';
-import { entriesOf, handlers, named, ruleOf, show, table } from './entries.ts';
+import { type EntryAt, entriesOf, inRequestHandlers, named, ruleOf, show, table } from './entries.ts';
 import { checksumFirst } from './exchanges.ts';
 
 const { property } = typed<GossipTypes>();
@@ -86,34 +96,65 @@ const copies = {
   },
 } as const;
 
-const answers = handlers<Asked, Reports>(
+interface RequestAt extends Pick<Asked, 'id'> {
+  readonly node: NodeId;
+}
+
+const notAnswered = violationKind(
+  ({ node, id, answer }: RequestAt & Pick<Asked, 'answer'>) =>
+    `${node} received request ${showName(id)}, but its handler returned without outputting ${answer}.`,
+);
+const wrongId = violationKind(
+  ({ node, id }: RequestAt) => `${node} answers request ${showName(id)}, but that is not the one that it is handling.`,
+);
+const stampWithoutValue = violationKind(
+  ({ node, key, stamp }: Omit<EntryAt, 'value'>) =>
+    `${node} answers that ${showName(key)} has the value null and the stamp ${show(stamp)}; ` +
+    'if there is no such item, both must be null.',
+);
+const neverStored = violationKind(
+  (it: Omit<EntryAt, 'stamp'>) => `${it.node} answers ${named(it)}, but never output stored for it.`,
+);
+const itemsMiscounted = violationKind(
+  ({ node, items, least, most }: { node: NodeId; items: number; least: number; most: number }) =>
+    `${node}'s status says items: ${items}, but its outputs show ${least === most ? least : `${least} to ${most}`}.`,
+);
+
+const answers = inRequestHandlers<Asked, Reports>(
   (request, { ref }) =>
     request.type === 'cycle'
       ? undefined
       : { id: request.id, answer: request.type === 'get' ? 'value' : 'updated', ref },
-  ({ id, answer, ref }, fact) => {
-    const received = `${fact.node} received request ${showName(id)}`;
-    const because = `${received}, but its handler returned without outputting ${answer}.`;
-    return new Violation({ facts: [ref, fact.ref] }, because);
-  },
+  ({ id, answer, ref }, fact) =>
+    new Violation(
+      { facts: [ref, fact.ref], absent: { kind: 'output', pattern: { type: answer, id } }, due: [ref, ref] },
+      notAnswered({ node: fact.node, id, answer }),
+    ),
 );
 
-function wrongOutput(state: Reports, fact: Fact<'output'>): string | undefined {
-  const { node, value: output } = fact;
+function wrongOutput(state: Reports, fact: Fact<'output'>): Violation | undefined {
+  const { node, value: output, ref } = fact;
   if (output.type === 'stored') return undefined;
   const asked = state.owed[node];
   delete state.owed[node];
   if (asked?.id !== output.id)
-    return `${node} answers request ${showName(output.id)}, but that is not the one that it is handling.`;
+    return new Violation(
+      { facts: [ref], subject: asked && { kind: 'output', path: ['id'], expected: { is: asked.id } } },
+      wrongId({ node, id: output.id }),
+    );
   if (output.type === 'updated' || output.stamp === null) return undefined;
-  if (output.value === null)
-    return (
-      `${node} answers that ${showName(output.key)} has the value null and the stamp ${show(output.stamp)}; ` +
-      'if there is no such item, both must be null.'
+  const { key, value, stamp } = output;
+  if (value === null)
+    return new Violation(
+      { facts: [ref], subject: { kind: 'output', path: ['stamp'], expected: { is: null } } },
+      stampWithoutValue({ node, key, stamp }),
     );
   const site = siteOf(state, fact);
-  const isUntold = isSure(site, output.key) && site.held[output.key]?.stamp !== show(output.stamp);
-  return isUntold ? `${node} answers ${named(output)}, but never output stored for it.` : undefined;
+  if (!isSure(site, key) || site.held[key]?.stamp === show(stamp)) return undefined;
+  return new Violation(
+    { facts: [ref], absent: { kind: 'output', pattern: { type: 'stored', key, value, stamp } }, due: [0, ref] },
+    neverStored({ node, key, value }),
+  );
 }
 
 function miscounted({ keys, hasDeletions }: Reports, site: Copy): Violation | undefined {
@@ -123,9 +164,11 @@ function miscounted({ keys, hasDeletions }: Reports, site: Copy): Violation | un
   const least = all.filter((key) => held[key]?.stamp && (!hasDeletions || isSure(site, key))).length;
   const most = all.filter((key) => held[key]?.stamp || !isSure(site, key)).length;
   if (least <= status.items && status.items <= most) return undefined;
-  const count = least === most ? least : `${least} to ${most}`;
-  const because = `${node}'s status says items: ${status.items}, but its outputs show ${count}.`;
-  return new Violation({ facts: [site.ref] }, because);
+  const expected = least === most ? { is: least } : { atLeast: least, atMost: most };
+  return new Violation(
+    { facts: [site.ref], subject: { kind: 'status', path: ['items'], expected } },
+    itemsMiscounted({ node, items: status.items, least, most }),
+  );
 }
 
 export const accurateReports = property<Reports>({
@@ -137,16 +180,16 @@ export const accurateReports = property<Reports>({
     'part D, also its certificates) correctly. A certificate is not an item.',
   source: 'the handout: the interface',
   cause: [
-    {
-      saying: ['without outputting', 'not the one that it is handling'],
-      text: 'Every branch of `onRequest` needs one answer, with the id of its request.',
-    },
-    { saying: ['never output stored'], text: 'One of the places that change an entry does not output `stored`.' },
-    { saying: ['both must be null'], text: 'To a get, a key with a certificate does not exist.' },
-    {
-      saying: ['status says items'],
-      text: '`items` must be the number of keys that have a value. It is safest to count them in the copy each time.',
-    },
+    causeOf<RequestAt>(
+      [notAnswered, wrongId],
+      'Every branch of `onRequest` needs one answer, with the id of its request.',
+    ),
+    causeOf(neverStored, 'One of the places that change an entry does not output `stored`.'),
+    causeOf(stampWithoutValue, 'To a get, a key with a certificate does not exist.'),
+    causeOf(
+      itemsMiscounted,
+      '`items` must be the number of keys that have a value. It is safest to count them in the copy each time.',
+    ),
   ],
   lecture: 'the-database-and-its-stamps',
   on: {
@@ -154,21 +197,16 @@ export const accurateReports = property<Reports>({
     request: (state, fact) => answers.request(copies.on.request(state, fact), fact),
     deliver: (state, fact) => answers.deliver(copies.on.deliver(state, fact), fact),
     crash: (state, fact) => answers.crash(copies.on.crash(state, fact), fact),
-    output(state, fact) {
-      const because = wrongOutput(state, fact);
-      return because === undefined ? copies.on.output(state, fact) : new Violation({ facts: [fact.ref] }, because);
-    },
+    output: (state, fact) => wrongOutput(state, fact) ?? copies.on.output(state, fact),
   },
-  atEnd: (state) =>
-    Object.values(state.sites)
-      .map((site) => miscounted(state, site))
-      .find((found) => found !== undefined),
+  atEnd: (state) => firstOf(Object.values(state.sites), (site) => miscounted(state, site)),
 });
 
 /** Judged at the end of a run. An active certificate is in the sum too, so sites that have one are left out. */
 export const equalSums = property<Reports>({
   ...ruleOf(checksumFirst),
   ...copies,
+  cause: 'The sum must depend only on the entries that a site shares now, not on their order or its history.',
   atEnd({ sites, keys }) {
     const all = Object.keys(keys);
     const seen = table<Copy>();
@@ -181,7 +219,8 @@ export const equalSums = property<Reports>({
       if (other.status?.sum === status.sum) continue;
       const sums = `${other.status?.sum} and ${status.sum}`;
       const because = `${other.node} and ${node} end up with the same stamps, but their sums differ: ${sums}.`;
-      return new Violation({ facts: [other.ref, site.ref] }, because);
+      const subject = { kind: 'status', path: ['sum'], expected: { is: other.status?.sum } } as const;
+      return new Violation({ facts: [other.ref, site.ref], subject, nodes: [node, other.node] }, because);
     }
     return undefined;
   },

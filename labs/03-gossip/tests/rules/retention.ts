@@ -3,24 +3,26 @@
  * same run, so this rule tracks the certificate itself. Only for worlds whose clocks all show the true time.
  */
 import {
+  causeOf,
   entry,
   type Facts,
   type Millis,
   type NodeId,
   type Property,
   type Ref,
+  type Subject,
   sharedOptions,
   showName,
   toMillis,
   typed,
   Violation,
+  violationKind,
 } from '#course';
-import type { Entry, Stamp } from '../../messages.ts';
+import type { CertificateStatus, Entry, Stamp } from '../../messages.ts';
 import { certificateNotKept } from '../causes/certificates.ts';
-import { finding } from '../causes/run.ts';
 import type { CertificateTypes } from '../protocol.ts';
 import { grace, type Lifetimes } from './certificates.ts';
-import { changeOf, compare, described, entriesOf, ruleOf, table } from './entries.ts';
+import { changeOf, compare, described, entriesOf, type KeyAt, partOf, ruleOf, type Told, table } from './entries.ts';
 import { accurateReports } from './reports.ts';
 
 const { property } = typed<CertificateTypes>();
@@ -98,15 +100,46 @@ function maybeRoused(state: Retention, slot: Slot, now: Millis): void {
   if (slot.sure === null || !isActive(state, slot.sure.activated, now)) slot.latest = now;
 }
 
-const had = (node: NodeId, key: string, { activated }: NonNullable<Slot['sure']>): string =>
+/** A certificate that a site must have. Times are in ms. */
+interface Owed extends KeyAt {
+  readonly activated: number;
+}
+
+const had = ({ node, key, activated }: Owed): string =>
   `${node} should have a death certificate for ${showName(key)}, activated at ${Math.floor(activated)} ms`;
 
-function tooFewSites({ nodes, retention }: Retention, node: NodeId, { key, sites = [] }: Entry): string | undefined {
-  const wanted = Math.min(retention, nodes.length);
-  if (nodes.filter((it) => sites.includes(it)).length >= wanted) return undefined;
-  return (
+const activationLost = violationKind(
+  (it: Owed & { sent: number }) => `${had(it)}, but sends one that was activated at ${Math.floor(it.sent)} ms.`,
+);
+const olderStored = violationKind(
+  (it: Owed & { older: Told }) => `${had(it)}, but stores the older ${described(it.older)}.`,
+);
+
+interface Counts extends Pick<CertificateStatus, 'certificates' | 'dormant'> {
+  readonly now: number;
+  /** How many certificates the site must have, and how many of them must be active. */
+  readonly all: number;
+  readonly active: number;
+}
+
+const countedTooFew = violationKind(
+  (it: Owed & Counts) =>
+    `${had(it)}. At ${Math.floor(it.now)} ms its status counts ${it.certificates} active and ` +
+    `${it.dormant} dormant; there must be at least ${it.all} in total, ${it.active} of them active.`,
+);
+
+const tooFewSites = violationKind(
+  ({ node, key, sites, retention, size }: KeyAt & { sites: readonly NodeId[]; retention: number; size: number }) =>
     `${node} sends a death certificate for ${showName(key)} with the retention sites [${sites.join(', ')}]; ` +
-    `r is ${retention}, so it needs ${wanted} of the ${nodes.length} sites.`
+    `r is ${retention}, so it needs ${Math.min(retention, size)} of the ${size} sites.`,
+);
+
+function checkSites({ nodes, retention }: Retention, sent: Entry, fact: Facts<CertificateTypes>['send']) {
+  const { key, sites = [] } = sent;
+  if (nodes.filter((it) => sites.includes(it)).length >= Math.min(retention, nodes.length)) return undefined;
+  return new Violation(
+    { facts: [fact.ref], subject: 'sites' in sent ? partOf(fact, sent, 'sites') : partOf(fact, sent) },
+    tooFewSites({ node: fact.node, key, sites, retention, size: nodes.length }),
   );
 }
 
@@ -119,11 +152,8 @@ const kept: Property<Retention, CertificateTypes> = {
   source: 'Demers et al. 1987, §2 and §2.1',
   lecture: 'death-certificates',
   cause: [
-    {
-      saying: ['with the retention sites'],
-      text: 'Draw r different sites from `this.nodes`, or take all of them if there are fewer.',
-    },
-    finding(certificateNotKept),
+    causeOf(tooFewSites, 'Draw r different sites from `this.nodes`, or take all of them if there are fewer.'),
+    certificateNotKept,
   ],
   kind: 'always',
   goal: 'an obsolete item reaches a site that has its certificate',
@@ -165,15 +195,18 @@ const kept: Property<Retention, CertificateTypes> = {
         sees(state, sent, fact);
         const { key, value, activated = 0 } = sent;
         if (value !== null) continue;
-        const tooFew = tooFewSites(state, fact.node, sent);
-        if (tooFew !== undefined) return new Violation({ facts: [fact.ref] }, tooFew);
+        const violation = checkSites(state, sent, fact);
+        if (violation !== undefined) return violation;
         const sure = required(state, slotOf(state, fact.node, key), now);
         // A site may answer a message before it merges that message's entries.
         if (sure === null || sure.since === now || activated >= sure.activated - grace) continue;
         // A certificate that was never dormant could not awaken. `certificates-on-time` reports that mistake.
         if (sure.awakened && now > activated + state.tau1 + grace) continue;
-        const sends = `sends one that was activated at ${Math.floor(activated)} ms`;
-        return new Violation({ facts: [sure.ref, fact.ref] }, `${had(fact.node, key, sure)}, but ${sends}.`);
+        const expected = { atLeast: sure.activated - grace };
+        return new Violation(
+          { facts: [sure.ref, fact.ref], subject: { ...partOf(fact, sent, 'activated'), expected } },
+          activationLost({ node: fact.node, key, activated: sure.activated, sent: activated }),
+        );
       }
       return state;
     },
@@ -184,7 +217,7 @@ const kept: Property<Retention, CertificateTypes> = {
       if (sure !== null && order(state, output.stamp, slot) < 0)
         return new Violation(
           { facts: [sure.ref, ref] },
-          `${had(node, output.key, sure)}, but stores the older ${described(output)}.`,
+          olderStored({ node, key: output.key, activated: sure.activated, older: output }),
         );
       noteStored(state, slot, output.stamp);
       return state;
@@ -227,10 +260,15 @@ export const certificatesAreCounted = property<Retention>({
         all++;
         if (isActive(state, sure.activated, toMillis(at))) active++;
         if (active <= certificates && all <= certificates + dormant) continue;
-        const because =
-          `${had(node, key, sure)}. At ${Math.floor(toMillis(at))} ms its status counts ${certificates} active and ` +
-          `${dormant} dormant; there must be at least ${all} in total, ${active} of them active.`;
-        return new Violation({ facts: [sure.ref, ref] }, because);
+        const subject: Subject =
+          active > certificates
+            ? { kind: 'status', path: ['certificates'], expected: { atLeast: active } }
+            : { kind: 'status', path: ['dormant'], expected: { atLeast: all - certificates } };
+        const counts = { now: toMillis(at), certificates, dormant, all, active };
+        return new Violation(
+          { facts: [sure.ref, ref], subject },
+          countedTooFew({ node, key, activated: sure.activated, ...counts }),
+        );
       }
       return state;
     },

@@ -1,8 +1,8 @@
 /** Part C: the feedback that a site gives. */
-import { type Facts, Overdue, showName, typed, Violation } from '#course';
+import { causeOf, type Facts, type NodeId, Overdue, showName, typed, Violation, violationKind } from '#course';
 import type { Entry } from '../../messages.ts';
 import type { RumourTypes } from '../protocol.ts';
-import { entriesOf, isSame } from './entries.ts';
+import { entriesOf, isSame, type KeyAt } from './entries.ts';
 import {
   isCycle,
   isRecent,
@@ -31,6 +31,24 @@ function answerTo(state: Rounds, { key, stamp }: Entry, fact: Facts<RumourTypes>
   return isMine && !isOpen ? true : null;
 }
 
+interface Feedback extends KeyAt {
+  readonly to: NodeId;
+  readonly needed: boolean;
+}
+
+const says = ({ node, to, key, needed }: Feedback): string =>
+  `${node} tells ${to} that ${showName(key)} was ${needed ? 'needed' : 'not needed'}`;
+
+const emptyFeedback = violationKind(
+  ({ node, to }: Pick<Feedback, 'node' | 'to'>) => `${node} sends ${to} a feedback message with no entries.`,
+);
+const noSuchRumour = violationKind((it: Feedback) => `${says(it)}, but it had no such rumour from ${it.to} to answer.`);
+const newsDenied = violationKind((it: Feedback) => `${says(it)}, but it did not have it when this cycle started.`);
+const newsClaimed = violationKind((it: Feedback) => `${says(it)}, but it had it when this cycle started.`);
+const neverAnswered = violationKind(
+  ({ node, to, key }: Omit<Feedback, 'needed'>) => `${node} never told ${to} whether ${showName(key)} was needed.`,
+);
+
 export const neededBeforeTheCycle = property<Rounds>({
   ...rounds,
   id: 'needed-before-the-cycle',
@@ -39,19 +57,19 @@ export const neededBeforeTheCycle = property<Rounds>({
     'It was needed if the receiver did not have it when this cycle started.',
   source: `${rounds.source}: feedback; the lab treats a cycle as one instant`,
   cause: [
-    { saying: ['with no entries'], text: 'A message that carries no rumours needs no feedback.' },
-    {
-      saying: ['never told', 'no such rumour'],
-      text: 'Each rumour in a message needs exactly one answer, with its stamp, addressed to its sender.',
-    },
-    {
-      saying: ['did not have it'],
-      text: 'An entry that is news in this cycle is `needed` for every site that brings it before the next one.',
-    },
-    {
-      saying: ['had it'],
-      text: '`needed` must depend on the stamp that was in the copy when the cycle started, whether it is hot or not.',
-    },
+    causeOf(emptyFeedback, 'A message that carries no rumours needs no feedback.'),
+    causeOf<KeyAt>(
+      [neverAnswered, noSuchRumour],
+      'Each rumour in a message needs exactly one answer, with its stamp, addressed to its sender.',
+    ),
+    causeOf(
+      newsDenied,
+      'An entry that is news in this cycle is `needed` for every site that brings it before the next one.',
+    ),
+    causeOf(
+      newsClaimed,
+      '`needed` must depend on the stamp that was in the copy when the cycle started, whether it is hot or not.',
+    ),
   ],
   goal: 'two sites bring the same news to a third in one cycle',
   on: {
@@ -78,16 +96,22 @@ export const neededBeforeTheCycle = property<Rounds>({
     send(state, fact) {
       const { node, to, ref, message } = fact;
       if (message.type !== 'feedback') return state;
-      if (message.entries.length === 0)
-        return new Violation({ facts: [ref] }, `${node} sends ${to} a feedback message with no entries.`);
-      for (const answer of message.entries) {
+      if (message.entries.length === 0) return new Violation({ facts: [ref] }, emptyFeedback({ node, to }));
+      for (const [index, answer] of message.entries.entries()) {
+        const { key, needed } = answer;
         const rumour = siteOf(state, fact).arrived[`${to} ${nameOf(answer)}`];
-        const said = `${node} tells ${to} that ${showName(answer.key)} was ${answer.needed ? 'needed' : 'not needed'}`;
         if (rumour === undefined || rumour.answers === rumour.times)
-          return new Violation({ facts: [ref] }, `${said}, but it had no such rumour from ${to} to answer.`);
-        const had = rumour.needed ? 'did not have it' : 'had it';
-        if (rumour.needed === !answer.needed)
-          return new Violation({ facts: [rumour.ref, ref] }, `${said}, but it ${had} when this cycle started.`);
+          return new Violation(
+            { facts: [ref], subject: { kind: 'send', path: ['entries', index] } },
+            noSuchRumour({ node, to, key, needed }),
+          );
+        if (rumour.needed === !needed) {
+          const subject = { kind: 'send', path: ['entries', index, 'needed'], expected: { is: !needed } } as const;
+          return new Violation(
+            { facts: [rumour.ref, ref], subject },
+            (needed ? newsClaimed : newsDenied)({ node, to, key, needed }),
+          );
+        }
         rumour.answers++;
       }
       return state;
@@ -100,14 +124,14 @@ export const neededBeforeTheCycle = property<Rounds>({
         state.options.lose.feedback && Object.values(site.arrived).find(({ answers }) => answers === 0);
       if (unanswered) {
         const { from, key, ref } = unanswered;
-        const because = `${fact.node} never told ${from} whether ${showName(key)} was needed.`;
         return new Overdue(
           {
             nodes: [fact.node],
             must: `send ${from} feedback on ${showName(key)}`,
+            absent: { kind: 'send', pattern: { type: 'feedback' }, to: [from] },
             since: ref,
           },
-          because,
+          neverAnswered({ node: fact.node, to: from, key }),
         );
       }
       site.arrived = {};

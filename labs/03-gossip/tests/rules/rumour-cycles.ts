@@ -1,9 +1,20 @@
 /** Part C: what a site tells in each cycle, and when exactly it loses interest. Judges only worlds of rounds. */
-import { type NodeId, showName, typed, Violation } from '#course';
+import {
+  causeOf,
+  type Description,
+  type Facts,
+  type NodeId,
+  type Subject,
+  showName,
+  typed,
+  Violation,
+  violationKind,
+} from '#course';
 import type { RumourOptions } from '../../messages.ts';
 import { goesCold, staysHot } from '../causes/rumours.ts';
-import { finding } from '../causes/run.ts';
+import type { Run } from '../causes/run.ts';
 import type { RumourTypes } from '../protocol.ts';
+import { type KeyAt, partOf } from './entries.ts';
 import {
   answered,
   isCycle,
@@ -15,32 +26,107 @@ import {
   rounds,
   type SiteState,
   siteOf,
+  spreading,
   stored,
 } from './rumour-rounds.ts';
 
 const { property } = typed<RumourTypes>();
 
+/** `count`: the contacts (push) or the cycles (otherwise) that count towards losing interest. */
+interface Counted extends KeyAt {
+  readonly count: number;
+  readonly options: RumourOptions;
+}
+
+interface Sent extends KeyAt {
+  readonly to: NodeId;
+  /** A site that it has already sent rumours to in this cycle. */
+  readonly earlier: NodeId;
+}
+
+const contactsIn = ({ count, options }: Counted): string =>
+  `${options.lose.feedback ? 'unnecessary contacts in a row' : 'contacts'}: ${count}`;
+
+function cyclesIn({ count, options }: Counted): string {
+  const { feedback } = options.lose;
+  return (
+    `cycles in a row with ${feedback ? 'only unnecessary contacts' : 'contacts'}: ${count}, and interest is lost ` +
+    `after ${limits(options)[0]}. All contacts of one cycle count as one${feedback ? ', useful if any was' : ''}`
+  );
+}
+
+const notSpread = violationKind((it: Counted) => {
+  const { node, key, options } = it;
+  const why =
+    options.exchange === 'push' ? `; ${contactsIn(it)}, and interest is lost after ${limits(options)[0]}` : '';
+  return `${node} did not spread ${showName(key)} in the last cycle, though it was hot${why}.`;
+});
+const askerNotTold = violationKind(
+  ({ node, key, asker }: KeyAt & { asker: NodeId }) =>
+    `${asker} asked ${node} for rumours, but was not told ${showName(key)}, though it was hot.`,
+);
+const spreadButUnlisted = violationKind(
+  ({ node, key }: KeyAt) =>
+    `${node} spread ${showName(key)} in the last cycle and has not lost interest in it, but its status does not ` +
+    'list it as hot.',
+);
+const listedButNotSpread = violationKind(
+  ({ node, key }: KeyAt) =>
+    `${node} has lost interest in ${showName(key)} and no longer spreads it, but its status lists it as hot.`,
+);
+const unlistedTooSoon = violationKind(
+  (it: Counted) => `${it.node}'s status does not list ${showName(it.key)} as hot; ${cyclesIn(it)}.`,
+);
+const listedTooLong = violationKind(
+  (it: Counted) =>
+    `${it.node}'s status lists ${showName(it.key)} as hot a cycle after it lost interest; ${cyclesIn(it)}.`,
+);
+const feedbackWhenBlind = violationKind(
+  ({ node, to }: Pick<Sent, 'node' | 'to'>) =>
+    `${node} sends feedback to ${to}, but with feedback: false no site may do so.`,
+);
+const emptyRumours = violationKind(
+  ({ node, to }: Pick<Sent, 'node' | 'to'>) =>
+    `${node} sends ${to} a rumours message with no entries, which is only allowed as a pull request.`,
+);
+const spreadAtOnce = violationKind(
+  ({ node, key }: KeyAt) => `${node} spreads ${showName(key)} in the cycle in which it arrived.`,
+);
+const spreadTwice = violationKind(
+  ({ node, key, to, earlier }: Sent) =>
+    `${node} sends ${showName(key)} to ${to}, but has already sent it to ${earlier} in the same cycle.`,
+);
+const twoPartners = violationKind(
+  ({ node, to, earlier }: Omit<Sent, 'key'>) => `${node} sends rumours to ${earlier} and to ${to} in one cycle.`,
+);
+const spreadTooLong = violationKind(
+  (it: Counted) =>
+    `${it.node} spreads ${showName(it.key)} again; ${contactsIn(it)}, and k is ${limits(it.options)[1]}.`,
+);
+
+/** The request that starts the next cycle. */
+type NextCycle = Facts<RumourTypes>['request'];
+
+/** The status that is wrong is the one from before that request. */
+const hotIn = ({ reported }: SiteState): Subject => ({ kind: 'status', in: reported, path: ['hot'] });
+
 /** For push, at the end of a cycle: checks what the site sent, and its status. */
-function pushed(node: NodeId, known: Known, { hot }: SiteState, options: RumourOptions) {
+function pushed({ node, ref }: NextCycle, known: Known, site: SiteState, options: RumourOptions) {
   const { key, unnecessary } = known;
+  const { hot, began } = site;
   const isTold = known.told.length > 0;
   const [may, must] = limits(options);
   known.cooling ||= unnecessary >= may;
   known.useful = null;
-  if (known.owed && !isTold) {
-    const contacts = options.lose.feedback ? 'unnecessary contacts in a row' : 'contacts';
-    return (
-      `${node} did not spread ${showName(key)} in the last cycle, though it was hot; ${contacts}: ` +
-      `${unnecessary}, and interest is lost after ${may}.`
+  if (known.owed && !isTold)
+    return new Violation(
+      { facts: [known.ref, ref], absent: spreading, due: [began, ref] },
+      notSpread({ node, key, count: unnecessary, options }),
     );
-  }
   if (hot?.includes(key) === false && isTold && unnecessary < may)
-    return (
-      `${node} spread ${showName(key)} in the last cycle and has not lost interest in it, but its status does not ` +
-      'list it as hot.'
-    );
+    return new Violation({ facts: [known.ref, ref], subject: hotIn(site) }, spreadButUnlisted({ node, key }));
   if (hot?.includes(key) === true && !isTold && unnecessary >= must)
-    return `${node} has lost interest in ${showName(key)} and no longer spreads it, but its status lists it as hot.`;
+    return new Violation({ facts: [known.ref, ref], subject: hotIn(site) }, listedButNotSpread({ node, key }));
   return undefined;
 }
 
@@ -49,8 +135,9 @@ function pushed(node: NodeId, known: Known, { hot }: SiteState, options: RumourO
  * answers count as one. Only answers that arrived count, since the site cannot know about lost ones. In worlds of
  * rounds the rest all arrive before the next cycle, so every design has the same count when that cycle starts.
  */
-function pulled(node: NodeId, known: Known, { cycle, hot, askers }: SiteState, options: RumourOptions) {
-  const { key, lost } = known;
+function pulled({ node, ref }: NextCycle, known: Known, site: SiteState, options: RumourOptions) {
+  const { key, lost, heard } = known;
+  const { cycle, began, hot, askers } = site;
   const { feedback } = options.lose;
   const [may, must] = limits(options);
   const useful = feedback ? known.useful : known.told.length === 0 ? null : false;
@@ -59,25 +146,25 @@ function pulled(node: NodeId, known: Known, { cycle, hot, askers }: SiteState, o
   known.lost ||= known.uselessCycles >= must;
   known.cooling ||= known.uselessCycles >= may;
   if (known.owed && !known.cooling) {
-    const left = askers.find((asker) => !known.told.includes(asker));
-    if (left !== undefined)
-      return `${left} asked ${node} for rumours, but was not told ${showName(key)}, though it was hot.`;
+    const asker = askers.find((it) => !known.told.includes(it));
+    if (asker !== undefined)
+      return new Violation(
+        { facts: [heard, ref], absent: { ...spreading, to: [asker] }, due: [began, ref] },
+        askerNotTold({ node, key, asker }),
+      );
     if (options.exchange === 'push-pull' && known.told.length === 0)
-      return `${node} did not spread ${showName(key)} in the last cycle, though it was hot.`;
+      return new Violation(
+        { facts: [heard, ref], absent: spreading, due: [began, ref] },
+        notSpread({ node, key, count: known.uselessCycles, options }),
+      );
   }
   // A design need not list a rumour as hot in the cycle in which it arrived.
   const listed = known.cycle < cycle ? hot?.includes(key) : undefined;
-  const wrong =
-    listed === false && !known.cooling
-      ? `does not list ${showName(key)} as hot`
-      : listed === true && lost
-        ? `lists ${showName(key)} as hot a cycle after it lost interest`
-        : undefined;
-  if (wrong === undefined) return undefined;
-  const contacts = feedback ? 'only unnecessary contacts' : 'contacts';
-  return (
-    `${node}'s status ${wrong}; cycles in a row with ${contacts}: ${known.uselessCycles}, and interest is lost ` +
-    `after ${may}. All contacts of one cycle count as one${feedback ? ', useful if any was' : ''}.`
+  const isWrong = listed === false ? !known.cooling : listed === true && lost;
+  if (!isWrong) return undefined;
+  return new Violation(
+    { facts: [heard, ref], subject: hotIn(site) },
+    (listed ? listedTooLong : unlistedTooSoon)({ node, key, count: known.uselessCycles, options }),
   );
 }
 
@@ -90,25 +177,24 @@ export const rumourCycles = property<Rounds>({
     'ask. Its status lists what is hot. In the blind forms, no site sends `feedback`.',
   source: `${rounds.source}: an infected site chooses another at random, and sends it the update`,
   cause: [
-    { saying: ['with feedback: false'], text: 'Check `lose.feedback` before you answer.' },
-    {
-      saying: ['only allowed as a pull request'],
-      text: 'Unless the message asks for rumours, send it only if there is something to tell.',
-    },
-    {
-      saying: ['in the cycle in which it arrived'],
-      text: 'Keep new rumours apart until the next cycle starts, also from a site that asks for rumours.',
-    },
-    {
-      saying: ['in the same cycle', 'sends rumours to'],
-      text: 'Draw one partner for each cycle, and send it one message with all hot rumours.',
-    },
-    {
-      saying: ['but its status'],
-      text: '`hot` in the status must list exactly the rumours that the site still spreads.',
-    },
-    { saying: ['though it was hot', 'does not list', 'cycles in a row, but'], ...finding(goesCold) },
-    finding(staysHot),
+    causeOf(feedbackWhenBlind, 'Check `lose.feedback` before you answer.'),
+    causeOf(emptyRumours, 'Unless the message asks for rumours, send it only if there is something to tell.'),
+    causeOf(
+      spreadAtOnce,
+      'Keep new rumours apart until the next cycle starts, also from a site that asks for rumours.',
+    ),
+    causeOf<object>(
+      [spreadTwice, twoPartners],
+      'Draw one partner for each cycle, and send it one message with all hot rumours.',
+    ),
+    causeOf(
+      [spreadButUnlisted, listedButNotSpread],
+      '`hot` in the status must list exactly the rumours that the site still spreads.',
+    ),
+    causeOf<KeyAt, Run>([notSpread, askerNotTold, spreadButUnlisted, unlistedTooSoon], goesCold),
+    causeOf([listedTooLong, spreadTooLong], staysHot),
+    // A script has waited for a site to tell a rumour.
+    { text: goesCold, if: ({ violation }: Run) => violation.absent?.kind === 'send' },
   ],
   goal: 'a site spreads two hot rumours in one cycle',
   on: {
@@ -121,7 +207,9 @@ export const rumourCycles = property<Rounds>({
       return answered(state, fact);
     },
     status(state, fact) {
-      siteOf(state, fact).hot = fact.after.hot;
+      const site = siteOf(state, fact);
+      site.hot = fact.after.hot;
+      site.reported = fact.ref;
       return state;
     },
     send(state, fact) {
@@ -131,16 +219,10 @@ export const rumourCycles = property<Rounds>({
       const site = siteOf(state, fact);
       const { message } = fact;
       if (message.type === 'feedback' && !lose.feedback)
-        return new Violation(
-          { facts: [ref] },
-          `${node} sends feedback to ${to}, but with feedback: false no site may do so.`,
-        );
+        return new Violation({ facts: [ref] }, feedbackWhenBlind({ node, to }));
       if (message.type !== 'rumours') return state;
       if (message.entries.length === 0 && (push || !message.pull))
-        return new Violation(
-          { facts: [ref] },
-          `${node} sends ${to} a rumours message with no entries, which is only allowed as a pull request.`,
-        );
+        return new Violation({ facts: [ref] }, emptyRumours({ node, to }));
       if (state.options.cycles === 'timer') return state;
       const [, must] = limits(state.options);
       for (const entry of message.entries) {
@@ -148,20 +230,16 @@ export const rumourCycles = property<Rounds>({
         if (known === undefined || known.isOpen) continue;
         const { key, unnecessary } = known;
         const [told] = known.told;
-        const violation = (because: string) => new Violation({ facts: [known.ref, ref] }, because);
+        const violation = (description: Description) =>
+          new Violation({ facts: [known.ref, ref], subject: partOf(fact, entry) }, description);
         // The site that made an update may send it to a site that pulls in the same cycle.
         if (known.cycle === site.cycle && (push || entry.stamp.site !== node))
-          return violation(`${node} spreads ${showName(key)} in the cycle in which it arrived.`);
-        if (push && told !== undefined)
-          return violation(
-            `${node} sends ${showName(key)} to ${to}, but has already sent it to ${told} in the same cycle.`,
-          );
+          return violation(spreadAtOnce({ node, key }));
+        if (push && told !== undefined) return violation(spreadTwice({ node, key, to, earlier: told }));
         if (push && site.partner !== null && site.partner !== to)
-          return violation(`${node} sends rumours to ${site.partner} and to ${to} in one cycle.`);
-        if (push && unnecessary >= must) {
-          const contacts = lose.feedback ? 'unnecessary contacts in a row' : 'contacts';
-          return violation(`${node} spreads ${showName(key)} again; ${contacts}: ${unnecessary}, and k is ${must}.`);
-        }
+          return new Violation({ facts: [known.ref, ref] }, twoPartners({ node, to, earlier: site.partner }));
+        if (push && unnecessary >= must)
+          return violation(spreadTooLong({ node, key, count: unnecessary, options: state.options }));
         if (!lose.feedback) known.unnecessary++;
         known.told.push(to);
         site.partner = to;
@@ -178,14 +256,15 @@ export const rumourCycles = property<Rounds>({
       const isAlone = Object.keys(state.sites).length === 1;
       for (const known of Object.values(site.known)) {
         if (known.isOpen || isAlone) continue;
-        const because = (push ? pushed : pulled)(fact.node, known, site, options);
-        if (because !== undefined) return new Violation({ facts: [push ? known.ref : known.heard, fact.ref] }, because);
+        const violation = (push ? pushed : pulled)(fact, known, site, options);
+        if (violation !== undefined) return violation;
         if (known.told.length > 0) known.told = [];
         known.owed = !known.cooling;
       }
       site.partner = null;
       site.askers = [];
       site.cycle++;
+      site.began = fact.ref;
       return state;
     },
   },

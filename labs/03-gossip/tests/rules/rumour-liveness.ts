@@ -3,6 +3,7 @@
  * judges the exact cycle. They count periods of time, so they also hold for sites with their own timers.
  */
 import {
+  causeOf,
   entry,
   type Facts,
   type Micros,
@@ -14,18 +15,19 @@ import {
   toMillis,
   typed,
   type Violation,
+  violationKind,
 } from '#course';
 import type { RumourOptions } from '../../messages.ts';
 import { entryNotKept } from '../causes/exchanges.ts';
 import { goesCold, staysHot } from '../causes/rumours.ts';
-import { finding } from '../causes/run.ts';
 import type { RumourTypes } from '../protocol.ts';
-import { table } from './entries.ts';
-import { isCycle, limits, nameOf, rumoursOf } from './rumour-rounds.ts';
+import { newsIgnored } from './arrivals.ts';
+import { type KeyAt, partOf, table } from './entries.ts';
+import { isCycle, limits, nameOf, rumoursOf, spreading } from './rumour-rounds.ts';
 
 const { property } = typed<RumourTypes>();
 
-const about = { class: 'liveness', kind: 'always', lecture: 'rumour-mongering' } as const;
+const common = { class: 'liveness', kind: 'always', lecture: 'rumour-mongering' } as const;
 
 /** Counts the periods in which something has happened. */
 interface Periods {
@@ -67,32 +69,37 @@ const unitIn = ({ cycles }: RumourOptions): string => (cycles === 'timer' ? 'per
 const tellerOf = ({ sites }: Telling, { node }: { readonly node: NodeId }): Teller =>
   sites[node] ?? entry(sites, node, { isHot: false, untold: table(), silent: none() });
 
+const neverSpread = violationKind(
+  ({ node, key, options }: KeyAt & { options: RumourOptions }) =>
+    `${node} has never spread the new rumour ${showName(key)}, ` +
+    `and has spread nothing for ${silentMaxIn(options)} ${unitIn(options)}.`,
+);
+
 /** The site has a chance to tell its rumours. */
 function offer(state: Telling, fact: Pick<Facts['request'], 'node' | 'at' | 'ref'>): Telling | Violation {
   const site = tellerOf(state, fact);
   const [key] = Object.keys(site.untold);
   const silentMax = silentMaxIn(state.options);
   if (key === undefined || state.isAlone || countIn(site.silent, state.options, fact.at) <= silentMax) return state;
-  const silence = `has spread nothing for ${silentMax} ${unitIn(state.options)}`;
-  const because = `${fact.node} has never spread the new rumour ${showName(key)}, and ${silence}.`;
   return new Overdue(
     {
       nodes: [fact.node],
       must: `spread ${showName(key)}`,
+      absent: spreading,
       since: site.untold[key] ?? fact.ref,
     },
-    because,
+    neverSpread({ node: fact.node, key, options: state.options }),
   );
 }
 
 const pushesOnTimer = ({ exchange, cycles }: RumourOptions): boolean => exchange !== 'pull' && cycles === 'timer';
 
 export const hotRumoursAreTold = property<Telling>({
-  ...about,
+  ...common,
   id: 'hot-rumours-are-told',
   rule: 'A site stores every rumour that is news, and eventually tells it, like its own updates, to another site.',
   source: 'Demers et al. 1987, §1.4: an infected site chooses another at random, and sends it the update',
-  cause: [{ saying: ['but now has'], ...finding(entryNotKept) }, finding(goesCold)],
+  cause: [causeOf(newsIgnored, entryNotKept), goesCold],
   goal: 'a site tells a rumour that it has heard from another',
   exercised: ({ exercised }) => exercised,
   initial: (context) => ({
@@ -152,13 +159,19 @@ function noteContact(state: Interest, name: string, { node, at, ref }: Facts['se
   state.exercised ||= count >= limits(state.options)[1];
 }
 
+const neverStops = violationKind(({ node, key, count, options }: KeyAt & { count: number; options: RumourOptions }) => {
+  const { feedback, k } = options.lose;
+  const cycles = `${count} ${unitIn(options)} with ${feedback ? 'only unnecessary contacts' : 'contacts'}`;
+  return `${node} still spreads ${showName(key)} after ${cycles}, although k is ${k}.`;
+});
+
 /** A coin can keep a rumour hot for any number of cycles, so only the statistical tests judge it, unless k is 1. */
 export const interestIsLost = property<Interest>({
-  ...about,
+  ...common,
   id: 'interest-is-lost',
   rule: 'A site eventually stops spreading a rumour whose contacts are all unnecessary or, if blind, any rumour.',
   source: 'Demers et al. 1987, §1.4: counter',
-  cause: [finding(staysHot)],
+  cause: [staysHot],
   goal: 'a site has k unnecessary contacts in a row or, if blind, k contacts',
   exercised: ({ exercised }) => exercised,
   initial: (context) => ({ options: sharedOptions(context), sites: table(), exercised: false }),
@@ -172,23 +185,23 @@ export const interestIsLost = property<Interest>({
       return state;
     },
     send(state, fact) {
-      const { feedback, k } = state.options.lose;
+      const { feedback } = state.options.lose;
       // Even a site that tosses a coin instead of counting takes longer only once in 10⁸ times.
       const most = 20 * limits(state.options)[1] - 8;
       for (const rumour of rumoursOf(fact.message)) {
         if (!feedback) noteContact(state, nameOf(rumour), fact);
         const contacts = contactsOf(state, fact.node)[nameOf(rumour)];
         if (contacts === undefined || contacts.count <= most) continue;
-        const kind = feedback ? 'only unnecessary contacts' : 'contacts';
-        const cycles = `${contacts.count} ${unitIn(state.options)} with ${kind}`;
-        const because = `${fact.node} still spreads ${showName(rumour.key)} after ${cycles}, although k is ${k}.`;
         return new Overdue(
           {
             nodes: [fact.node],
             must: `stop spreading ${showName(rumour.key)}`,
+            // The key should have left `hot`.
+            absent: { kind: 'status' },
+            subject: { ...partOf(fact, rumour), in: fact.ref },
             since: contacts.ref,
           },
-          because,
+          neverStops({ node: fact.node, key: rumour.key, count: contacts.count, options: state.options }),
         );
       }
       return state;

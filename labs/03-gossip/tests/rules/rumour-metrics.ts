@@ -15,13 +15,13 @@ export const residue: Rule = {
   ...tables,
   id: 'residue',
   rule: 'The residue s, the fraction of sites that a rumour never reaches, matches that of the algorithm.',
-  cause: [
-    {
-      saying: ['of its cycles'],
-      text: 'In each cycle, draw the partner afresh, with the same probability for each of `this.peers`.',
-    },
-    meanOnly,
-  ],
+  cause: meanOnly,
+};
+
+/** The same rule, for a test that measures the choice of partners, on which the residue depends. */
+export const uniformPartners: Rule = {
+  ...residue,
+  cause: 'In each cycle, draw the partner afresh, with the same probability for each of `this.peers`.',
 };
 
 export const traffic: Rule = {

@@ -38,6 +38,8 @@ export interface Known extends Moment {
 
 export interface SiteState {
   cycle: number;
+  /** The request that started that cycle. */
+  began: Ref;
   /** The last cycle in which anti-entropy brought entries. */
   exchanged?: number;
   /** When it last started after a crash. */
@@ -52,6 +54,8 @@ export interface SiteState {
   partner: NodeId | null;
   /** The keys that its status lists as hot, or null before its first status. */
   hot: readonly string[] | null;
+  /** Where that status was reported. */
+  reported: Ref;
   readonly known: { [key: string]: Known };
   /** Rumours that arrived in this cycle, by sender and name. */
   arrived: { [what: string]: Arrived };
@@ -84,6 +88,9 @@ export const isCycle = ({ request }: Facts<RumourTypes>['request']): boolean => 
 export const rumoursOf = (message: RumourMessage): readonly Entry[] =>
   message.type === 'rumours' ? message.entries : [];
 
+/** What is absent if a site fails to tell a rumour. A pattern cannot say that it may be any one of the entries. */
+export const spreading = { kind: 'send', pattern: { type: 'rumours' } } as const;
+
 /**
  * The number of unnecessary contacts in a row after which a site may lose interest, and the number after which it must.
  * With a coin, it can happen at the first contact or at any later one.
@@ -103,7 +110,18 @@ export const rounds = {
     sites: Object.fromEntries(
       nodes.map((node) => [
         node,
-        { cycle: 0, handling: [], unsure: table(), askers: [], partner: null, hot: null, known: table(), arrived: {} },
+        {
+          cycle: 0,
+          began: 0,
+          handling: [],
+          unsure: table(),
+          askers: [],
+          partner: null,
+          hot: null,
+          reported: 0,
+          known: table(),
+          arrived: {},
+        },
       ]),
     ),
     exercised: false,

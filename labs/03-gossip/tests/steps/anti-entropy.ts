@@ -1,7 +1,8 @@
 /** The checks of the steps of part B, anti-entropy. */
 
-import { lessonStep, times, typed } from '#course';
+import { lessonStep, testNamed, times, typed, withHint } from '#course';
 import * as gossip from '../index.ts';
+import { publicTests } from '../public.suite.ts';
 import { stores } from '../worlds/script-words.ts';
 import {
   alone,
@@ -15,6 +16,7 @@ import {
   entry,
   forms,
   gets,
+  getsLatest,
   hasItems,
   newX,
   notItself,
@@ -227,7 +229,7 @@ export const antiEntropy = [
     exchange('Overwriting newer entries', [
       contents([x, y]),
       contents([oldX]),
-      gets('x', 'red', 'red has the latest stamp'),
+      getsLatest(x),
       gets('y', 'green', 'Nothing has replaced y'),
     ]),
     ...[[], [oldX]].map((theirs) =>
@@ -257,16 +259,7 @@ export const antiEntropy = [
       ),
       never(anything, SOON, 'a should return its contents only once.'),
     ]),
-    exchange(
-      'The way back',
-      [
-        differ,
-        cycle(1),
-        expect(stores('a', 'v2'), SOON, 'One push-pull exchange should bring y to a.'),
-        expect(stores('b', 'v1'), SOON, 'One push-pull exchange should bring x to b.'),
-      ],
-      pair,
-    ),
+    withHint('The way back', testNamed(publicTests, 'direction-push-pull')),
     exchange(
       'If the sums mislead',
       [

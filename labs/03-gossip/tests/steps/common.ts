@@ -2,12 +2,14 @@
 
 import {
   type AnyProperty,
+  type Description,
   type Json,
   type Protocol,
   type Script,
   script,
   times,
   typed,
+  violationKind,
   type WorldPlan,
   withHint,
 } from '#course';
@@ -59,14 +61,20 @@ export const burst = (keys: readonly string[]) => [
   wait(1),
 ];
 
-export const gets = (key: string, value: string | null, why: string) => [
+const getOutputs = (key: string, value: string | null, description: Description) => [
   get(key),
   expect(
     output('a', { type: 'value', id: `g-${key}`, key, value, ...(value === null && { stamp: null }) }),
     SOON,
-    `${why}, so a get of ${key} should output ${value === null ? 'a null value and stamp' : `"${value}"`}.`,
+    description,
   ),
 ];
+export const gets = (key: string, value: string | null, why: string) =>
+  getOutputs(
+    key,
+    value,
+    `${why}, so a get of ${key} should output ${value === null ? 'a null value and stamp' : `"${value}"`}.`,
+  );
 export const hasItems = (count: number) =>
   expect(status('a', { items: count }), SOON, `\`items\` in a's status should now be ${count}.`);
 
@@ -79,6 +87,11 @@ export const oldX = entry('x', 'old', 0.25);
 export const x = entry('x', 'red', 0.5);
 export const newX = entry('x', 'new', 0.75);
 export const y = entry('y', 'green', 1);
+
+const olderAnswered = violationKind(
+  ({ key, value }: Entry) => `${value} has the latest stamp, so a get of ${key} should output "${value}".`,
+);
+export const getsLatest = (latest: Entry) => getOutputs(latest.key, latest.value, olderAnswered(latest));
 
 /** a sends a message of this type whose entries pass the test. */
 export const sendsEntries = (type: string, test: (entries: readonly Entry[]) => boolean) =>

@@ -13,6 +13,7 @@ import {
   entry,
   get,
   gets,
+  getsLatest,
   hasItems,
   oldX,
   pair,
@@ -28,12 +29,18 @@ import {
 
 const { crashInside, expect, hold, never, output, reboot, restart, sends, status, wait } =
   typed<gossip.GossipTypes>().script;
+const { whereOutput } = typed<gossip.GossipTypes>();
 
 const mail = checksOf(gossip.scriptedA.protocol, {});
 const mailed = (it: Entry) => receive({ type: 'mail', entry: it }, it.stamp.site);
 const stampsAfter = (time: number) =>
   expect(
-    { kind: 'output', node: 'a', where: (it) => Object(it).type === 'updated' && Object(it).stamp.time > time },
+    {
+      kind: 'output',
+      node: 'a',
+      fields: { type: 'updated' },
+      where: whereOutput((it) => it.type === 'updated' && it.stamp.time > time),
+    },
     SOON,
     `a has stored a stamp with time ${time}, so its own update should have a later time.`,
   );
@@ -215,7 +222,7 @@ export const directMail = [
         never(output('a'), SOON, 'a has a newer entry, so it should ignore this mail.'),
         mailed(x),
         never(output('a'), SOON, 'a already has this entry, so it should ignore the duplicate.'),
-        gets('x', 'red', 'red has the latest stamp'),
+        getsLatest(x),
         mailed(entry('x', 'red', 0.5, 'p2')),
         expect(stores('a', 'red'), SOON, "The times are equal and p2 comes after p1, so a should store p2's entry."),
       ],

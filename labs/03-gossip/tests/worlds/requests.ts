@@ -11,7 +11,7 @@ export const update = (at: number, node: NodeId, key: string, value: string, id 
   request: { type: 'update', id, key, value },
 });
 
-/** `count` updates of one key at one instant. Stamps that rise in steps of 1 end up that many ms ahead of the clock. */
+/** `count` updates of one key at one instant. Stamps that each rise by 1 end up that many ms ahead of the clock. */
 export const burst = (at: number, node: NodeId, key: string, count: number): Requests =>
   Array.from({ length: count }, (_, i) => update(at, node, key, `v${i + 1}`, `u${i + 1}-${node}-${at}`));
 

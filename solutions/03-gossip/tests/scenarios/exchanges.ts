@@ -159,7 +159,7 @@ const tiedDifference = scenario({
     gossip.askToCycle(starter, i + 1),
     expect(
       // These sites have no request to answer, so their only outputs are changes.
-      { kind: 'output', fields: { type: 'stored' } },
+      { kind: 'output', fields: { type: 'stored', key: `k${i + 1}` } },
       100,
       `Both sites were asked to update k${i + 1}, but after one cycle at ${starter}, neither output stored again.`,
     ),
