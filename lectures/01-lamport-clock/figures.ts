@@ -1,8 +1,20 @@
 /** Chapter 1's figures: lab 01's solution and two of its known-wrong variants, in small hand-written worlds. */
 import { type Figure, figure, type NodeId, script } from '#figure';
-import { asks, gc1OneHolder, named, type PhysicalOptions, processes, type Stamped } from '#lab/01-lamport-clock';
+import {
+  broadcast,
+  gc1OneHolder,
+  local,
+  named,
+  type PhysicalOptions,
+  processes,
+  read,
+  releaseOf,
+  requestOf,
+  type Stamped,
+  send,
+} from '#lab/01-lamport-clock';
 
-const { wait } = script;
+const { ask, heal, hold, wait } = script;
 
 /** Every message takes 2 ms, unless the script holds it. */
 const world = (count: number, fifo = false) => ({
@@ -20,15 +32,15 @@ const stamped: Figure['label'] = ({ type, kind, id, stamp }) => {
 
 /** Used for both kinds of clock: news of a travels from p1 via p2 to p3, while c and f happen independently. */
 const relay = [
-  asks('p1', 'local', 'a'),
+  ask('p1', local('a')),
   wait(1),
-  asks('p2', 'local', 'c'),
+  ask('p2', local('c')),
   wait(1),
-  asks('p1', 'send', 'm1', 'p2'),
+  ask('p1', send('m1', 'p2')),
   wait(3),
-  asks('p2', 'send', 'm2', 'p3'),
+  ask('p2', send('m2', 'p3')),
   wait(1),
-  asks('p3', 'local', 'f'),
+  ask('p3', local('f')),
 ];
 
 export const chain = figure({
@@ -54,13 +66,13 @@ export const equalClocks = figure({
   breaks: 'clock-condition',
   world: world(2),
   script: [
-    asks('p1', 'local', 'a'),
+    ask('p1', local('a')),
     wait(1),
-    asks('p2', 'local', 'b'),
+    ask('p2', local('b')),
     wait(1),
-    asks('p2', 'local', 'c'),
+    ask('p2', local('c')),
     wait(1),
-    asks('p1', 'send', 'm', 'p2'),
+    ask('p1', send('m', 'p2')),
   ],
   from: 'p1 is asked local',
   state: () => ({}),
@@ -78,7 +90,7 @@ export const fiveRules = figure({
   lab: '01',
   test: 'equal-times',
   world: world(2, true),
-  script: [asks('p2', 'request', 'r2'), wait(1), asks('p1', 'request', 'r1'), wait(7), asks('p1', 'release', 'r1')],
+  script: [ask('p2', requestOf('r2')), wait(1), ask('p1', requestOf('r1')), wait(7), ask('p1', releaseOf('r1'))],
   state: queue,
   from: 'p2 is asked',
   marks: [
@@ -97,12 +109,12 @@ export const majority = figure({
   breaks: 'gc1-one-holder',
   world: world(3, true),
   script: [
-    script.hold({ from: 'p1', to: 'p3' }),
-    asks('p1', 'request', 'r1'),
+    hold({ from: 'p1', to: 'p3' }),
+    ask('p1', requestOf('r1')),
     wait(5),
-    asks('p3', 'request', 'r3'),
+    ask('p3', requestOf('r3')),
     wait(8),
-    script.releaseAll,
+    heal('late'),
   ],
   state: queue,
   from: 'p1 is asked',
@@ -123,12 +135,12 @@ export const overtaken = figure({
   isIncorrect: false,
   world: world(2),
   script: [
-    script.hold({ from: 'p1', type: 'request' }),
-    asks('p1', 'request', 'r1'),
+    hold({ from: 'p1', type: 'request' }),
+    ask('p1', requestOf('r1')),
     wait(1),
-    asks('p2', 'request', 'r2'),
+    ask('p2', requestOf('r2')),
     wait(6),
-    script.releaseAll,
+    heal('late'),
   ],
   state: queue,
   from: 'p1 is asked',
@@ -163,12 +175,12 @@ export const earlyAnswer = figure({
   test: 'overtaken',
   world: world(3),
   script: [
-    script.hold({ from: 'p2', to: 'p3' }),
-    asks('p2', 'broadcast', 'Q'),
+    hold({ from: 'p2', to: 'p3' }),
+    ask('p2', broadcast('Q')),
     wait(3),
-    asks('p1', 'broadcast', 'A'),
+    ask('p1', broadcast('A')),
     wait(4),
-    script.releaseAll,
+    heal('late'),
   ],
   from: 'p2 is asked',
   hide: ['p2 receives'],
@@ -194,13 +206,13 @@ export const telephone = figure({
   world: { nodes: [clock('p1', 'p2', 150), clock('p2', 'p1', 100)], network: { delay: 9 }, until: 30 },
   script: [
     wait(1),
-    asks('p1', 'read', 'a'),
+    ask('p1', read('a')),
     wait(5),
-    asks('p2', 'read', 'b'),
+    ask('p2', read('b')),
     wait(6),
-    asks('p1', 'read', 'c'),
+    ask('p1', read('c')),
     wait(5),
-    asks('p2', 'read', 'd'),
+    ask('p2', read('d')),
   ],
   state: ({ status }) => ({ time: Math.round(status.time) }),
   label: ({ type, id, time }) => (time === undefined ? `${type} ${id}` : `${type} ${Math.round(time)}`),

@@ -1,6 +1,6 @@
 /** How `lockstep cluster` runs this lab as real processes. */
 import { allow, type Deployment, type Json, numbered, type Protocol } from '#course';
-import { clockProtocol, mutexProtocol, physicalProtocol, vectorProtocol } from './rules/protocols.ts';
+import { clockProtocol, mutexProtocol, physicalProtocol, vectorProtocol } from './protocol.ts';
 import { promises } from './worlds/domain.ts';
 
 const deployment = (parts: string, protocol: Protocol, example: string, options?: typeof physical): Deployment => ({

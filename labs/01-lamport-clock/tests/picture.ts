@@ -9,7 +9,6 @@ import {
   showName,
   withDashes,
 } from '#course';
-import { ordinal } from './rules/ordinal.ts';
 import {
   type AnyPartTypes,
   type ClockTypes,
@@ -17,7 +16,8 @@ import {
   type MutexTypes,
   type PhysicalTypes,
   type VectorTypes,
-} from './rules/protocols.ts';
+} from './protocol.ts';
+import { ordinal } from './rules/events.ts';
 import { round } from './rules/rounding.ts';
 
 const COLUMNS_MAX = 8;
@@ -61,13 +61,13 @@ function events(nodes: readonly NodeView<ClockTypes>[], violation: string): Pict
       'Each event is drawn under its stamp. A send and its receive have the same id.' +
       omission(violation, stamps.length, new Set(all.map(({ stamp }) => stamp)).size, 'stamps'),
     columns: stamps.map(String),
-    rows: nodes.map(({ node, status }, place) => ({
+    rows: nodes.map(({ node, status }, index) => ({
       node,
       summary: `clock ${status?.time ?? 0}`,
       badge: badgeOf(status?.time ?? 0),
-      colour: place + 1,
+      colour: index + 1,
       boxes: stamps.flatMap((stamp, column): Box[] => {
-        const [event, ...others] = outputs[place]?.filter((it) => it.stamp === stamp) ?? [];
+        const [event, ...others] = outputs[index]?.filter((it) => it.stamp === stamp) ?? [];
         if (event === undefined) return [];
         const { id, kind } = event;
         if (others.length > 0)
@@ -83,18 +83,18 @@ function events(nodes: readonly NodeView<ClockTypes>[], violation: string): Pict
 
 function queues(nodes: readonly NodeView<MutexTypes>[], violation: string): Picture {
   const ids = nodes.map(({ node }) => node);
-  const places = Math.min(ids.length, COLUMNS_MAX);
+  const room = Math.min(ids.length, COLUMNS_MAX);
   const senders = 2 * ids.length <= COLUMNS_MAX ? ids : ids.filter((id) => mentions(violation, id)).slice(0, 2);
   return withDashes('a process’s own request, unless it is holding', violation, {
     legend:
       'Each process’s clock, state and queue, all according to its status. This picture sorts the queue by ⇒.' +
       (senders.length > 0 ? ' A "from" column shows the largest time received from that process.' : ''),
-    columns: [...ids.slice(0, places).map((_, i) => (i === 0 ? 'queue' : '')), ...senders.map((id) => `from ${id}`)],
-    rows: nodes.map(({ node, status, received }, place) => {
+    columns: [...ids.slice(0, room).map((_, i) => (i === 0 ? 'queue' : '')), ...senders.map((id) => `from ${id}`)],
+    rows: nodes.map(({ node, status, received }, index) => {
       const { time = 0, holding = false, requested = null, queue = [] } = status ?? {};
       const requests = queue
         .toSorted((a, b) => a.time - b.time || ids.indexOf(a.process) - ids.indexOf(b.process))
-        .slice(0, places)
+        .slice(0, room)
         .map(({ process, time }, column) => ({
           column,
           text: process,
@@ -104,13 +104,13 @@ function queues(nodes: readonly NodeView<MutexTypes>[], violation: string): Pict
         }));
       const heard = senders.flatMap((sender, i) => {
         const times = received.filter(({ from }) => from === sender).map(({ message }) => message.time);
-        return times.length === 0 ? [] : [{ column: places + i, text: `${Math.max(...times)}` }];
+        return times.length === 0 ? [] : [{ column: room + i, text: `${Math.max(...times)}` }];
       });
       return {
         node,
         summary: `clock ${time}, ${holding ? 'holding' : requested === null ? 'idle' : 'waiting'}`,
         badge: badgeOf(time),
-        colour: place + 1,
+        colour: index + 1,
         isHighlighted: holding,
         boxes: [...requests, ...heard],
       };
@@ -123,12 +123,12 @@ type Item = Omit<Box, 'column'>;
 /** Lays out `count` positions of some lists from column `first` on: the wanted ones, and then the last. */
 function newest(lists: readonly (readonly Item[])[], wanted: number[], count: number, first: number) {
   const longest = Math.max(...lists.map(({ length }) => length));
-  const places = kept([...Array(longest).keys()], wanted, count);
+  const indices = kept([...Array(longest).keys()], wanted, count);
   return {
     longest,
-    numbers: places.map((place) => place + 1),
+    numbers: indices.map((index) => index + 1),
     boxes: lists.map((list) =>
-      places.flatMap((place, i): Box[] => (list[place] ? [{ ...list[place], column: first + i }] : [])),
+      indices.flatMap((index, i): Box[] => (list[index] ? [{ ...list[index], column: first + i }] : [])),
     ),
   };
 }
@@ -150,21 +150,21 @@ function vectors(nodes: readonly NodeView<VectorTypes>[], violation: string): Pi
   const ids = nodes.map(({ node }) => node);
   const lists = nodes.map((view) => broadcastsAt(view, ids));
   // Keep the broadcasts that the violation names, at the processes that it names.
-  const named = lists.filter((_, place) => mentions(violation, ids[place] ?? ''));
+  const named = lists.filter((_, index) => mentions(violation, ids[index] ?? ''));
   const wanted = named.flatMap((list) => list.flatMap(({ text }, i) => (mentions(violation, showName(text)) ? i : [])));
   const { longest, numbers, boxes } = newest(lists, wanted, Math.max(2, COLUMNS_MAX - ids.length), ids.length);
   const deliveries = numbers.length > 0 ? ', then the broadcasts in the order in which the process delivered them' : '';
   return withDashes('arrived, but not delivered', violation, {
     legend: `Each vector clock${deliveries}.${omission(violation, numbers.length, longest, 'positions')}`,
     columns: [...ids, ...numbers.map(ordinal)],
-    rows: nodes.map(({ node, status }, place) => {
-      const held = lists[place]?.filter((it) => it.isTentative).length ?? 0;
+    rows: nodes.map(({ node, status }, index) => {
+      const held = lists[index]?.filter((it) => it.isTentative).length ?? 0;
       const counts = (status?.time ?? []).slice(0, ids.length).map((count, column) => ({ column, text: `${count}` }));
       return {
         node,
-        summary: held > 0 ? `${held} undelivered` : `${lists[place]?.length} delivered`,
-        colour: place + 1,
-        boxes: [...counts, ...(boxes[place] ?? [])],
+        summary: held > 0 ? `${held} undelivered` : `${lists[index]?.length} delivered`,
+        colour: index + 1,
+        boxes: [...counts, ...(boxes[index] ?? [])],
       };
     }),
   });
@@ -177,27 +177,27 @@ function readings(nodes: readonly NodeView<PhysicalTypes>[], violation: string):
       const text = violation === '' ? time.toFixed(0) : `${round(time)}`; // as in the sentence
       const previous = outputs[i - 1]?.value.time;
       if (previous === undefined) return { text };
-      const step = Math.abs(time - previous).toFixed(1);
-      return time < previous ? { text, detail: `−${step}`, colour: 'bad' } : { text, detail: `+${step}` };
+      const change = Math.abs(time - previous).toFixed(1);
+      return time < previous ? { text, detail: `−${change}`, colour: 'bad' } : { text, detail: `+${change}` };
     }),
   );
   const named = nodes.filter(({ node }) => mentions(violation, node));
   const wanted = named.flatMap(({ outputs }) => [...outputs.keys()].slice(-2));
   const { longest, numbers, boxes } = newest(lists, wanted, violation === '' ? 6 : 4, 0);
-  const hasSteps = boxes.flat().some(({ detail }) => detail !== undefined);
+  const hasChanges = boxes.flat().some(({ detail }) => detail !== undefined);
   return {
     legend:
-      `The readings of each clock in ms${hasSteps ? ', each with the change since the previous one' : ''}.` +
+      `The readings of each clock in ms${hasChanges ? ', each with the change since the previous one' : ''}.` +
       omission(violation, numbers.length, longest, 'readings'),
     columns: numbers.map((n) => `read ${n}`),
-    rows: nodes.map(({ node, options }, place) => ({
+    rows: nodes.map(({ node, options }, index) => ({
       node,
       summary:
         options.neighbours.length === 1
           ? `sends to ${options.neighbours[0]}`
           : `${options.neighbours.length} neighbours`,
-      colour: place + 1,
-      boxes: boxes[place] ?? [],
+      colour: index + 1,
+      boxes: boxes[index] ?? [],
     })),
   };
 }

@@ -1,17 +1,24 @@
 /** What `lockstep play 01` offers. */
-import { type NodeId, type Playground, type PlaygroundWorld, type RequestButton, typed } from '#course';
+
+import {
+  filters,
+  type Json,
+  type NodeId,
+  type Playground,
+  type PlaygroundWorld,
+  type RequestButton,
+  typed,
+} from '#course';
 import * as clocks from './index.ts';
+
+const { broadcast, local, requestOf, send } = clocks;
 
 const three = clocks.named(3);
 const nodes = clocks.processes(three);
 const delay = [8, 12] as const;
 const msPerSecond = 10;
 
-const ask = (at: number, node: NodeId, type: string, id: string, to?: NodeId) => ({
-  at,
-  node,
-  request: { type, id, ...(to !== undefined && { to }) },
-});
+const requestAt = (at: number, node: NodeId, request: Json) => ({ at, node, request });
 
 /** The worlds' own requests have letters as ids, so these numbered ones never clash with them. */
 const eventButtons: RequestButton[] = [
@@ -33,10 +40,10 @@ const logicalClocks: PlaygroundWorld = {
     nodes,
     network: { delay },
     requests: [
-      ask(2, 'p1', 'local', 'a'),
-      ask(6, 'p1', 'send', 'b', 'p2'),
-      ask(10, 'p3', 'local', 'c'),
-      ask(24, 'p2', 'send', 'd', 'p3'),
+      requestAt(2, 'p1', local('a')),
+      requestAt(6, 'p1', send('b', 'p2')),
+      requestAt(10, 'p3', local('c')),
+      requestAt(24, 'p2', send('d', 'p3')),
     ],
   },
   buttons: eventButtons,
@@ -75,8 +82,12 @@ const causalBroadcast: PlaygroundWorld = {
   properties: [clocks.vectorExactness, clocks.causalDelivery, clocks.noNeedlessWait, clocks.oneOutputPerEvent],
   plan: {
     nodes,
-    network: { delay, filters: [{ from: 'p1', to: 'p3', window: [16, 17], then: { kind: 'deliver', delay: 60 } }] },
-    requests: [ask(2, 'p3', 'send', 'a', 'p1'), ask(16, 'p1', 'broadcast', 'Q'), ask(32, 'p2', 'broadcast', 'A')],
+    network: { delay, filters: [filters.delay({ from: 'p1', to: 'p3', window: [16, 17] }, 60)] },
+    requests: [
+      requestAt(2, 'p3', send('a', 'p1')),
+      requestAt(16, 'p1', broadcast('Q')),
+      requestAt(32, 'p2', broadcast('A')),
+    ],
   },
   buttons: [{ label: 'broadcast', request: (nth) => ({ type: 'broadcast', id: `b${nth}` }) }, ...eventButtons],
   msPerSecond,
@@ -146,7 +157,7 @@ export const playground: Playground = {
       goal: clocks.gc1OneHolder,
       nodes,
       network: 'multiset',
-      requests: [ask(0, 'p1', 'request', 'a'), ask(0, 'p2', 'request', 'b')],
+      requests: [requestAt(0, 'p1', requestOf('a')), requestAt(0, 'p2', requestOf('b'))],
     },
     {
       id: 'answer-first',
@@ -173,7 +184,7 @@ export const playground: Playground = {
       goal: clocks.causalDelivery,
       nodes,
       network: 'multiset',
-      requests: [ask(0, 'p1', 'broadcast', 'Q'), ask(0, 'p2', 'broadcast', 'A')],
+      requests: [requestAt(0, 'p1', broadcast('Q')), requestAt(0, 'p2', broadcast('A'))],
       // Otherwise A could cause Q, and delivering Q first would win too.
       opening: ['request p1'],
     },

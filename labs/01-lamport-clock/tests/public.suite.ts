@@ -2,10 +2,13 @@
  * The public tests. Their rules are in `rules/`. `npx lockstep grade 01` also runs hidden tests, which check the same
  * rules with more schedules.
  */
+
 import { propertyTest, script, type Test } from '#course';
 import * as clocks from './index.ts';
 
-const { calm, calmFifo, expectReceipt, named, partA, partB, partC, partD } = clocks;
+const { ask, expect, heal, hold, never, output } = script;
+
+const { broadcast, broadcastAndReach, calm, calmFifo, expectReceipt, named, partA, partB, partC, partD } = clocks;
 
 // ── A. Logical clock ────────────────────────────────────────────────────────────────────────────────────────────────
 
@@ -69,8 +72,8 @@ const equalTimes = partB.scenario({
     clocks.mutexWorkload({ n10: [turn], n2: [turn], n1: [turn] }, { optional: false }),
   ),
   script: ['n10', 'n2', 'n1'].map((node) =>
-    script.expect(
-      script.output(node, { type: 'granted' }),
+    expect(
+      output(node, { type: 'granted' }),
       200,
       `${node} requested the resource but was not granted it within 200 ms.`,
     ),
@@ -107,15 +110,15 @@ const overtaken = partC.scenario({
   ownRule: clocks.causalDelivery,
   world: clocks.unhurried(named(3)),
   script: [
-    script.hold({ from: 'p1', to: 'p3' }),
-    ...clocks.broadcastAndReach('p1', 'b1', 'p2'),
-    clocks.asks('p2', 'broadcast', 'b2'),
-    script.never(
-      script.output('p3', { type: 'deliver', id: 'b2' }),
+    hold({ from: 'p1', to: 'p3' }),
+    broadcastAndReach('p1', 'b1', 'p2'),
+    ask('p2', broadcast('b2')),
+    never(
+      output('p3', { type: 'deliver', id: 'b2' }),
       100,
       'p2 had delivered b1 before it broadcast b2, but p3 delivered b2 while all messages from p1 were held back.',
     ),
-    script.releaseAll,
+    heal('late'),
   ],
 });
 

@@ -1,4 +1,5 @@
 /** The worlds of lab 01's exam. Students get this code, so no id or text in it may hint at an answer. */
+
 import { type ChallengeWorld, type NodeId, type Ref, showName, typed, Violation } from '#course';
 import * as clocks from '#lab/01-lamport-clock';
 

@@ -2,10 +2,11 @@
  * Lab 01, model checks: every schedule of a small world. That exposes most mistakes in the five rules, because three
  * processes are enough for one of them to enter too early.
  */
-import type { NodeId } from '#course';
+
+import type { Json, NodeId } from '#course';
 import * as clocks from '#lab/01-lamport-clock';
 
-const { named, partA, partB, processes } = clocks;
+const { local, named, partA, partB, processes, send } = clocks;
 
 const turn = { think: 1, hold: 1 };
 /**
@@ -14,11 +15,7 @@ const turn = { think: 1, hold: 1 };
  */
 const mutexRules = [clocks.gc1OneHolder, clocks.grantOrder, clocks.messagesPerEntry, clocks.gc3EveryRequestGranted];
 
-const ask = (node: NodeId, type: string, id: string, to?: NodeId) => ({
-  at: 0,
-  node,
-  request: to === undefined ? { type, id } : { type, id, to },
-});
+const requestTo = (node: NodeId, request: Json) => ({ at: 0, node, request });
 
 export const modelChecks = [
   partA.modelCheck({
@@ -27,13 +24,13 @@ export const modelChecks = [
     nodes: processes(named(3)),
     network: 'multiset',
     requests: [
-      ask('p1', 'send', 'm1', 'p2'),
-      ask('p1', 'local', 'e1'),
-      ask('p1', 'send', 'm2', 'p3'),
-      ask('p2', 'local', 'e2'),
-      ask('p2', 'send', 'm3', 'p3'),
-      ask('p2', 'send', 'm4', 'p1'),
-      ask('p3', 'send', 'm5', 'p1'),
+      requestTo('p1', send('m1', 'p2')),
+      requestTo('p1', local('e1')),
+      requestTo('p1', send('m2', 'p3')),
+      requestTo('p2', local('e2')),
+      requestTo('p2', send('m3', 'p3')),
+      requestTo('p2', send('m4', 'p1')),
+      requestTo('p3', send('m5', 'p1')),
     ],
     properties: [clocks.clockCondition],
     bounds: { states: 400_000 },

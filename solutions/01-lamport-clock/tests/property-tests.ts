@@ -1,4 +1,5 @@
 /** Lab 01, property tests of the exported functions. The numbers are close, to make ties and equal counts common. */
+
 import { fc, type Json, propertyTest } from '#course';
 import * as clocks from '#lab/01-lamport-clock';
 
@@ -40,10 +41,10 @@ const tiesTest = propertyTest({
 const vectors = fc.oneof(fc.integer({ min: 1, max: most }), fc.constant(most)).chain((size) => {
   const count = fc.tuple(bases, fc.nat(11)).map(([base, more]) => base + more);
   const vector = fc.array(count, { minLength: size, maxLength: size });
-  const change = fc.record({ place: fc.nat(size - 1), by: fc.constantFrom(-2, -1, 1, 2) });
+  const change = fc.record({ index: fc.nat(size - 1), by: fc.constantFrom(-2, -1, 1, 2) });
   return fc.tuple(vector, fc.array(change, { maxLength: 3 })).map(([u, changes]) => {
     const v = [...u];
-    for (const { place, by } of changes) v[place] = Math.max(0, (u[place] ?? 0) + by);
+    for (const { index, by } of changes) v[index] = Math.max(0, (u[index] ?? 0) + by);
     return [u, v] as const;
   });
 });

@@ -1,8 +1,7 @@
 /** Parts A and C: what a failing run shows about its events and their stamps. Undefined means that it shows nothing. */
 import { type FailingRun, mentions, type RanHandler, showName } from '#course';
-import { show } from '../rules/events.ts';
-import { ordinal } from '../rules/ordinal.ts';
-import type { ClockTypes, LogicalTypes, VectorTypes } from '../rules/protocols.ts';
+import type { ClockTypes, LogicalTypes, VectorTypes } from '../protocol.ts';
+import { ordinal, show } from '../rules/events.ts';
 
 type Run = FailingRun<LogicalTypes>;
 type Handler = RanHandler<LogicalTypes>;

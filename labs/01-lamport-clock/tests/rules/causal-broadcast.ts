@@ -17,9 +17,9 @@ import {
   typed,
   Violation,
 } from '#course';
-import { countsArrivals, earlyDelivery, stuckBroadcast } from '../causes/deliveries.ts';
+import { countsArrivals, earlyDelivery, stuckBroadcast } from '../causes/causal-broadcast.ts';
+import { isPlayed, type VectorTypes } from '../protocol.ts';
 import { everyEventStamped, oneOutputPerEvent } from './event-outputs.ts';
-import { isPlayed, type VectorTypes } from './protocols.ts';
 import { vectorExactness } from './vector-clock.ts';
 
 const { cause, property } = typed<VectorTypes>();
@@ -58,9 +58,9 @@ const deliveredAt = ({ nodes, delivered }: Dependencies, node: NodeId) => delive
 function noteBroadcast(state: Dependencies, { node, request, ref }: Facts<VectorTypes>['request']): Dependencies {
   const { type, id } = request;
   if (type !== 'broadcast') return state;
-  const place = state.nodes.indexOf(node);
-  const made = state.made[place] ?? [];
-  const after = deliveredAt(state, node).with(place, made.length); // what it has sent comes before what it sends next
+  const index = state.nodes.indexOf(node);
+  const made = state.made[index] ?? [];
+  const after = deliveredAt(state, node).with(index, made.length); // what it has sent comes before what it sends next
   made.push(entry(state.named, id, { id, origin: node, after, early: [], ref }));
   return state;
 }
@@ -98,18 +98,18 @@ export const causalDelivery = property<Dependencies>({
       const wrong = (how: string, first: Ref) =>
         new Violation({ facts: [first, ref] }, `${node} delivers ${showName(id)} from ${origin}${how}.`);
       if (broadcast?.origin !== origin) return wrong(`, which ${origin} never broadcast`, ref);
-      const place = state.nodes.indexOf(origin);
+      const index = state.nodes.indexOf(origin);
       const here = deliveredAt(state, node);
-      const earlier = broadcast.after[place] ?? 0;
-      if ((here[place] ?? 0) > earlier) return wrong(' a second time', broadcast.ref);
+      const earlier = broadcast.after[index] ?? 0;
+      if ((here[index] ?? 0) > earlier) return wrong(' a second time', broadcast.ref);
       for (const [i, other] of state.nodes.entries()) {
         const count = here[i] ?? 0;
         const missing = count < (broadcast.after[i] ?? 0) ? state.made[i]?.[count] : undefined;
         if (missing === undefined) continue;
-        const why = `which ${origin} had ${i === place ? 'sent' : 'delivered'} before it broadcast ${showName(id)}`;
+        const why = `which ${origin} had ${i === index ? 'sent' : 'delivered'} before it broadcast ${showName(id)}`;
         return wrong(` before ${showName(missing.id)} from ${other}, ${why}`, missing.ref);
       }
-      here[place] = earlier + 1;
+      here[index] = earlier + 1;
       if (broadcast.early.includes(node)) state.exercised = true;
       return state;
     },
@@ -161,8 +161,8 @@ export const noNeedlessWait = property<Dependencies>({
     output(state, { node, value }) {
       if (value.type !== 'deliver') return state;
       const here = deliveredAt(state, node);
-      const place = state.nodes.indexOf(value.origin);
-      if (place >= 0) here[place] = (here[place] ?? 0) + 1;
+      const index = state.nodes.indexOf(value.origin);
+      if (index >= 0) here[index] = (here[index] ?? 0) + 1;
       return state;
     },
   },

@@ -13,8 +13,8 @@ import {
   typed,
   Violation,
 } from '#course';
-import { arrivalsBetween, notSetForward, setBack, twoClocks } from '../causes/readings.ts';
-import type { PhysicalTypes } from './protocols.ts';
+import { arrivalsBetween, notSetForward, setBack, twoClocks } from '../causes/physical-clock.ts';
+import type { PhysicalTypes } from '../protocol.ts';
 import { round, roundDown, tick } from './rounding.ts';
 
 const { cause, property } = typed<PhysicalTypes>();

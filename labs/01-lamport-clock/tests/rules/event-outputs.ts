@@ -2,8 +2,8 @@
 import { eventOf, type Facts, type NodeId, Overdue, type Ref, showName, typed, Violation } from '#course';
 import type { Vector } from '../../messages.ts';
 import { missingEvent, statusDiffers } from '../causes/stamps.ts';
-import { describe, type NamedEvent, received, requested, type Stamp, show } from './events.ts';
-import type { LogicalTypes } from './protocols.ts';
+import type { LogicalTypes } from '../protocol.ts';
+import { describe, type NamedEvent, receiptOf, requested, type Stamp, show } from './events.ts';
 
 const { cause, property } = typed<LogicalTypes>();
 
@@ -19,8 +19,8 @@ interface Due extends NamedEvent {
 
 /** Searches from the end, because nearly everything is settled in the handler in which it became due. */
 function settle<S extends { readonly due: Due[] }>(state: S, { node, kind, id, to }: Omit<Due, 'ref'>): S {
-  const place = state.due.findLastIndex((it) => it.id === id && it.node === node && it.kind === kind && it.to === to);
-  if (place >= 0) state.due.splice(place, 1);
+  const index = state.due.findLastIndex((it) => it.id === id && it.node === node && it.kind === kind && it.to === to);
+  if (index >= 0) state.due.splice(index, 1);
   return state;
 }
 
@@ -46,7 +46,7 @@ export const everyEventStamped = property<{ readonly nodes: readonly NodeId[]; r
       return state;
     },
     deliver(state, fact) {
-      if (fact.from !== fact.node) state.due.push(received(fact));
+      if (fact.from !== fact.node) state.due.push(receiptOf(fact));
       return state;
     },
     send: (state, { node, to, message }) => settle(state, { node, kind: 'send', id: message.id, to }),
@@ -110,17 +110,17 @@ export const oneOutputPerEvent = property<Accounts>({
   initial: ({ nodes }) => ({ nodes, open: null, closed: { local: 0, send: 0, receive: 0 }, latest: {}, clock: {} }),
   on: {
     request: (state, fact) => begin(state, requested(fact), receiversOf(state.nodes, fact)),
-    deliver: (state, fact) => begin(state, received(fact), []),
+    deliver: (state, fact) => begin(state, receiptOf(fact), []),
     send(state, { node, to, message, ref }) {
       const { id, stamp } = message;
       const event = during(state, ref);
-      const place = event?.id === id ? event.owed.indexOf(to) : -1;
-      if (event === undefined || place < 0) {
+      const index = event?.id === id ? event.owed.indexOf(to) : -1;
+      if (event === undefined || index < 0) {
         const name = showName(id);
         const because = `${node} sends ${name} to ${to} without being asked to: every send is a separate event.`;
         return new Violation({ facts: [event?.ref ?? ref, ref] }, because);
       }
-      event.owed.splice(place, 1);
+      event.owed.splice(index, 1);
       return stamped(state, event, stamp, ref);
     },
     output(state, { node, value: output, ref }) {

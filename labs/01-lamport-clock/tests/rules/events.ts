@@ -4,7 +4,7 @@
  */
 import { eventOf, type Facts, type NodeId, type Ref, showName } from '#course';
 import type { ClockOutput, Vector } from '../../messages.ts';
-import type { LogicalTypes } from './protocols.ts';
+import type { LogicalTypes } from '../protocol.ts';
 
 interface Context {
   readonly nodes: readonly NodeId[];
@@ -27,8 +27,8 @@ export const causality = ({ nodes }: Context): Causality => ({
 /** Records another event at the process. Returns how many events of each process happened up to and including it. */
 export function happens(state: Causality, { node }: { readonly node: NodeId }): number[] {
   const past = state.past[node] ?? [];
-  const place = state.nodes.indexOf(node);
-  past[place] = (past[place] ?? 0) + 1;
+  const index = state.nodes.indexOf(node);
+  past[index] = (past[index] ?? 0) + 1;
   return past;
 }
 
@@ -60,6 +60,12 @@ export type Stamp = number | Vector;
 
 export const show = (stamp: Stamp): string => (typeof stamp === 'number' ? `${stamp}` : `[${stamp.join(', ')}]`);
 
+/** "1st", "2nd", …, for a position in a vector. */
+export function ordinal(n: number): string {
+  const isTeen = Math.floor(n / 10) % 10 === 1;
+  return `${n}${isTeen ? 'th' : (['th', 'st', 'nd', 'rd'][n % 10] ?? 'th')}`;
+}
+
 /** The event that a request causes. */
 export const requested = ({ node, request, ref }: Facts<LogicalTypes>['request']): NamedEvent => ({
   node,
@@ -68,7 +74,7 @@ export const requested = ({ node, request, ref }: Facts<LogicalTypes>['request']
   ref,
 });
 
-export const received = ({ node, message, ref }: Facts<LogicalTypes>['deliver']): NamedEvent => ({
+export const receiptOf = ({ node, message, ref }: Facts<LogicalTypes>['deliver']): NamedEvent => ({
   node,
   kind: 'receive',
   id: message.id,

@@ -1,8 +1,8 @@
 /** Part B: the order of the requests, and the cost of acquiring the resource. */
 import { type NodeId, type Ref, showName, typed, Violation } from '#course';
 import type { Stamped } from '../../messages.ts';
-import { earlyEntry, extraMessages, twoTimes } from '../causes/mutex.ts';
-import type { MutexTypes } from './protocols.ts';
+import { earlyEntry, extraMessages, twoTimes } from '../causes/mutual-exclusion.ts';
+import type { MutexTypes } from '../protocol.ts';
 
 const { cause, property } = typed<MutexTypes>();
 

@@ -2,8 +2,8 @@
 import { type NodeId, type PropertyTest, type Rule, typed, Violation } from '#course';
 import type { Stamped } from '../../messages.ts';
 import { smallStamp } from '../causes/stamps.ts';
+import type { ClockTypes } from '../protocol.ts';
 import { describe, type NamedEvent } from './events.ts';
-import type { ClockTypes } from './protocols.ts';
 
 const { cause, property } = typed<ClockTypes>();
 

@@ -1,10 +1,10 @@
 /** Part B: what a process reveals about itself, through the times in its messages and through its status. */
 import { type NodeId, own, type Ref, typed, Violation } from '#course';
 import type { MutexStatus } from '../../messages.ts';
-import { clockBehind } from '../causes/mutex.ts';
+import { clockBehind } from '../causes/mutual-exclusion.ts';
+import type { MutexTypes } from '../protocol.ts';
 import { grantOrder, messagesPerEntry } from './grant-order.ts';
 import { gc1OneHolder, gc2RequestOrder, gc3EveryRequestGranted } from './mutual-exclusion.ts';
-import type { MutexTypes } from './protocols.ts';
 
 const { cause, property } = typed<MutexTypes>();
 

@@ -15,10 +15,10 @@ import {
   typed,
   Violation,
 } from '#course';
-import { lateRound, noReading } from '../causes/readings.ts';
+import { lateRound, noReading } from '../causes/physical-clock.ts';
+import type { PhysicalTypes } from '../protocol.ts';
+import { diameterOf } from '../worlds/graphs.ts';
 import { clockRate, neverSetBack, type Reading, statusShowsClock, timePassedOn } from './clock-values.ts';
-import { diameterOf } from './graphs.ts';
-import type { PhysicalTypes } from './protocols.ts';
 import { round, tick } from './rounding.ts';
 
 const { cause, property } = typed<PhysicalTypes>();

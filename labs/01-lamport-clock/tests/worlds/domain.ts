@@ -1,8 +1,8 @@
 /** The domain: what this lab promises about its worlds. Storms draw from it, and the handout shows it as a table. */
 import { type Features, typed, type WorldPlan } from '#course';
 import type { PhysicalOptions } from '../../messages.ts';
-import { diameterOf } from '../rules/graphs.ts';
-import type { AnyPartTypes } from '../rules/protocols.ts';
+import type { AnyPartTypes } from '../protocol.ts';
+import { diameterOf } from './graphs.ts';
 
 const { domain } = typed<AnyPartTypes>();
 

@@ -1,6 +1,6 @@
 /** Part B: what a failing run shows about its requests. Undefined means that it shows nothing. */
 import { type FailingRun, type NodeId, type RanHandler, showName } from '#course';
-import type { MutexTypes } from '../rules/protocols.ts';
+import type { MutexTypes } from '../protocol.ts';
 
 type Run = FailingRun<MutexTypes>;
 type Handler = RanHandler<MutexTypes>;
@@ -114,8 +114,8 @@ export function earlyEntry(run: Run): string | undefined {
 
 function betweenRivals(run: Run, mine: Turn, theirs: Turn): string | undefined {
   if (mine.time === undefined || theirs.time === undefined) return undefined;
-  const placeOf = ({ node }: Turn) => run.nodes.findIndex((it) => it.node === node);
-  const isMineFirst = (mine.time - theirs.time || placeOf(mine) - placeOf(theirs)) < 0;
+  const indexOf = ({ node }: Turn) => run.nodes.findIndex((it) => it.node === node);
+  const isMineFirst = (mine.time - theirs.time || indexOf(mine) - indexOf(theirs)) < 0;
   const [early, late] = isMineFirst ? [mine, theirs] : [theirs, mine];
   const unaware = unheard(run, late, early.node) ?? unheard(run, early, late.node);
   if (unaware !== undefined || late.granted === undefined) return unaware;

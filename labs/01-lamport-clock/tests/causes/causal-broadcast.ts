@@ -1,8 +1,8 @@
 /** Part C: what a failing run shows about its broadcasts. Undefined means that it shows nothing. */
 import { type FailingRun, mentions, type NodeId, type RanHandler, showName, showValue } from '#course';
 import type { Vector } from '../../messages.ts';
+import type { VectorTypes } from '../protocol.ts';
 import { show } from '../rules/events.ts';
-import type { VectorTypes } from '../rules/protocols.ts';
 
 type Run = FailingRun<VectorTypes>;
 type Handler = RanHandler<VectorTypes>;

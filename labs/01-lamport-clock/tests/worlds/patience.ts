@@ -1,7 +1,7 @@
 /** Part C: worlds that wait for a slow process, so that only one that is stuck violates a liveness rule. */
 import { type NodeId, type PlannedWorld, typed, type WorldPlan } from '#course';
-import { isPlayed, type VectorTypes } from './protocols.ts';
-import { calm } from './worlds.ts';
+import { isPlayed, type VectorTypes } from '../protocol.ts';
+import { calm } from './processes.ts';
 
 const { endsWhen, workload } = typed<VectorTypes>();
 

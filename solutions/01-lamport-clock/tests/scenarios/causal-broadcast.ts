@@ -1,14 +1,15 @@
 /** Hand-written schedules for causal broadcast. */
-import { script, type Test, typed, unscored } from '#course';
+
+import { type Test, times, typed, unscored } from '#course';
 import * as clocks from '#lab/01-lamport-clock';
 
-const { asks, broadcastAndReach, calm, named, PATIENCE, partC, unhurried } = clocks;
-const { expect, assume, hold, never, release, releaseAll, wait } = script;
+const { broadcast, broadcastAndReach, calm, local, named, partC, PATIENCE, send, unhurried } = clocks;
+const { ask, assume, expect, heal, hold, never, output, release, wait } = typed<clocks.VectorTypes>().script;
 
-const { whereMessage, workload } = typed<clocks.VectorTypes>();
+const { workload } = typed<clocks.VectorTypes>();
 
 const nothingYet = never(
-  script.output('p3', { type: 'deliver' }),
+  output('p3', { type: 'deliver' }),
   200,
   'p3 delivered something before b1, on which everything else depends.',
 );
@@ -29,7 +30,7 @@ const neverQuiet = partC.scenario({
     ...calm(named(2), 120, {
       network: { delay: 5, filters: [{ type: 'broadcast', nth: [1, 3], then: { kind: 'reorder', by: 0.2 } }] },
       healAt: 110,
-      requests: [...Array(170).keys()].map((i) => ({
+      requests: times(170, (i) => ({
         at: 0.45 * i + 30.4,
         node: 'p1',
         request: i % 2 === 0 ? { type: 'send', id: `m${i + 1}`, to: 'p2' } : { type: 'broadcast', id: `m${i + 1}` },
@@ -44,13 +45,9 @@ const neverQuiet = partC.scenario({
     }),
   },
   script: [
-    assume(
-      script.output('p2', { type: 'deliver', id: 'b2' }),
-      25,
-      'p2 was slow to deliver b2 even on a quiet network.',
-    ),
+    assume(output('p2', { type: 'deliver', id: 'b2' }), 25, 'p2 was slow to deliver b2 even on a quiet network.'),
     expect(
-      script.output('p2', { type: 'deliver', id: 'b4' }),
+      output('p2', { type: 'deliver', id: 'b4' }),
       85,
       'p2 delivered b2 promptly on a quiet network. In the 85 ms after that, p1 was asked to broadcast b4, but p2 ' +
         'did not deliver it.',
@@ -68,14 +65,14 @@ export const broadcastScenarios: readonly Test[] = [
     world: unhurried(named(3)),
     script: [
       hold({ from: 'p1', to: 'p3' }),
-      ...broadcastAndReach('p1', 'b1', 'p2'),
-      ...broadcastAndReach('p2', 'b2', 'p1'),
-      ...broadcastAndReach('p1', 'b3', 'p2'),
-      asks('p2', 'broadcast', 'b4'),
+      broadcastAndReach('p1', 'b1', 'p2'),
+      broadcastAndReach('p2', 'b2', 'p1'),
+      broadcastAndReach('p1', 'b3', 'p2'),
+      ask('p2', broadcast('b4')),
       nothingYet,
-      release({ from: 'p1', to: 'p3', where: whereMessage(({ id }) => id === 'b3') }),
+      release({ from: 'p1', to: 'p3', where: ({ id }) => id === 'b3' }),
       nothingYet,
-      releaseAll,
+      heal('late'),
     ],
   }),
 
@@ -90,13 +87,13 @@ export const broadcastScenarios: readonly Test[] = [
     ownRule: clocks.deliveredEverywhere,
     world: unhurried(['n', 'n1', '1n']),
     script: [
-      ...[...Array(12).keys()].map((i) => asks('n', 'broadcast', `b${i + 1}`)),
+      times(12, (i) => ask('n', broadcast(`b${i + 1}`))),
       wait(50),
-      ...['n1', '1n', 'n1', '1n'].flatMap((node, i) => [
-        asks(node, 'broadcast', `c${i + 1}`),
-        ...['n', node === 'n1' ? '1n' : 'n1'].map((other) => {
+      ['n1', '1n', 'n1', '1n'].map((node, i) => [
+        ask(node, broadcast(`c${i + 1}`)),
+        ['n', node === 'n1' ? '1n' : 'n1'].map((other) => {
           const sentence = `${other} did not deliver c${i + 1} from ${node}, although no message is lost or held back.`;
-          return expect(script.output(other, { type: 'deliver', id: `c${i + 1}` }), PATIENCE, sentence);
+          return expect(output(other, { type: 'deliver', id: `c${i + 1}` }), PATIENCE, sentence);
         }),
       ]),
     ],
@@ -111,13 +108,13 @@ export const broadcastScenarios: readonly Test[] = [
     world: unhurried(['n', 'n1', 'p3']),
     script: [
       hold({ from: 'n', to: 'p3', nth: 1 }),
-      ...[...Array(12).keys()].flatMap((i) => [asks('n', 'broadcast', `b${i + 1}`), wait(1)]),
+      times(12, (i) => [ask('n', broadcast(`b${i + 1}`)), wait(1)]),
       wait(50),
-      asks('n1', 'broadcast', 'c1'),
+      ask('n1', broadcast('c1')),
       wait(10),
-      releaseAll,
+      heal('late'),
       expect(
-        script.output('p3', { type: 'deliver', id: 'c1' }),
+        output('p3', { type: 'deliver', id: 'c1' }),
         PATIENCE,
         'No message is held back any more, but p3 did not deliver c1.',
       ),
@@ -135,20 +132,20 @@ export const broadcastScenarios: readonly Test[] = [
     world: unhurried(named(3)),
     script: [
       hold({ type: 'event', to: 'p3' }),
-      ...['e1', 'e2', 'e3'].map((id) => asks('p1', 'local', id)),
-      asks('p1', 'send', 'm1', 'p3'),
-      asks('p1', 'send', 'm2', 'p2'),
+      ['e1', 'e2', 'e3'].map((id) => ask('p1', local(id))),
+      ask('p1', send('m1', 'p3')),
+      ask('p1', send('m2', 'p2')),
       assume(
-        script.output('p2', { type: 'event', kind: 'receive', id: 'm2' }),
+        output('p2', { type: 'event', kind: 'receive', id: 'm2' }),
         50,
         'p2 never output the receive event for m2.',
       ),
-      asks('p2', 'broadcast', 'b1'),
-      asks('p1', 'broadcast', 'b2'),
-      ...['p1', 'p2', 'p3'].flatMap((node) =>
+      ask('p2', broadcast('b1')),
+      ask('p1', broadcast('b2')),
+      ['p1', 'p2', 'p3'].map((node) =>
         ['b1', 'b2'].map((id) => {
           const sentence = `${node} did not deliver ${id}, although no broadcast came before it.`;
-          return expect(script.output(node, { type: 'deliver', id }), PATIENCE, sentence);
+          return expect(output(node, { type: 'deliver', id }), PATIENCE, sentence);
         }),
       ),
     ],

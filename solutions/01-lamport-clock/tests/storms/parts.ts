@@ -1,8 +1,19 @@
 /**
- * Lab 01, random schedules. The sizes are chosen to give the median run 200 deliveries or slightly more, which keeps
+ * Lab 01, the random schedules of each part. The sizes are chosen to give the median run 200 deliveries or slightly more, which keeps
  * hundreds of seeds of each storm cheap.
  */
-import { type Draw, type MessageFilter, type Mixture, maybe, type NodeId, textsOf, type WorldPlan } from '#course';
+
+import {
+  type Draw,
+  filters,
+  type MessageFilter,
+  type Mixture,
+  maybe,
+  type NodeId,
+  textsOf,
+  times,
+  type WorldPlan,
+} from '#course';
 import * as clocks from '#lab/01-lamport-clock';
 import { castOf, EVENTS_MAX, longWait } from './sizes.ts';
 
@@ -25,17 +36,17 @@ function traffic(draw: Draw, nodes: readonly NodeId[], yours: readonly NodeId[],
   const busy = draw.integer(0, size - 1, 'busy');
   const moment = draw.chance('crowded') < 0.3 ? 20 : 0.001;
   const total = local + send + broadcast;
-  const ids = textsOf(draw, clocks.promises.ids, total, (place) => `e${place + 1}`, 'requests');
+  const ids = textsOf(draw, clocks.promises.ids, total, (index) => `e${index + 1}`, 'requests');
   const first = draw.integer(0, total - 1, 'first');
-  return Array.from({ length: total }, (_, i) => {
-    const place = draw.chance('busier', i) < 0.3 ? busy : draw.integer(0, size - 1, 'node', i);
-    const node = nodes[place] ?? '';
+  return times(total, (i) => {
+    const index = draw.chance('busier', i) < 0.3 ? busy : draw.integer(0, size - 1, 'node', i);
+    const node = nodes[index] ?? '';
     const id = ids[(first + i) % total] ?? '';
     const at = Math.ceil(draw.between(1, 500, 'at', i) / moment) * moment;
     const origin = yours.includes(node) ? node : draw.pick(yours, 'origin', i);
     if (i >= local + send) return { at, node: origin, request: { type: 'broadcast', id } };
     if (i < local || size === 1) return { at, node, request: { type: 'local', id } };
-    const to = nodes[(place + draw.integer(1, size - 1, 'to', i)) % size] ?? '';
+    const to = nodes[(index + draw.integer(1, size - 1, 'to', i)) % size] ?? '';
     return { at, node, request: { type: 'send', id, to } };
   });
 }
@@ -52,9 +63,7 @@ function roughly(draw: Draw, has: Mixture, ids: NodeId[], loss: number, asked: T
       delay: { mean: 12, max: 300 },
       filters: [
         // The lab promises that broadcasts are never lost.
-        ...maybe<MessageFilter>(draw, 'loss', [
-          { type: 'event', chance: draw.between(0, loss, 'loss'), then: { kind: 'drop' } },
-        ]),
+        ...maybe(draw, 'loss', [filters.drop({ type: 'event', chance: draw.between(0, loss, 'loss') })]),
         ...maybe<MessageFilter>(draw, 'reorder', [{ chance: 0.15, then: { kind: 'reorder', by: [10, 200] } }]),
       ],
     },
@@ -65,26 +74,24 @@ function roughly(draw: Draw, has: Mixture, ids: NodeId[], loss: number, asked: T
 
 /** Links that are slow for a while, so their messages arrive long after those on other links. */
 const slowSpells = (draw: Draw, nodes: readonly NodeId[]): MessageFilter[] =>
-  Array.from({ length: 4 }, (_, i) => {
+  times(4, (i) => {
     const at = draw.between(0, 300, 'slow-at', i);
-    return {
-      from: draw.pick(nodes, 'slow-from', i),
-      window: [at, at + draw.between(10, 80, 'slow-for', i)],
-      chance: 0.5,
-      then: { kind: 'deliver', delay: [5, 60] },
-    };
+    return filters.delay(
+      { from: draw.pick(nodes, 'slow-from', i), window: [at, at + draw.between(10, 80, 'slow-for', i)], chance: 0.5 },
+      [5, 60],
+    );
   });
 
 /** The first request of one process reaches its competitors late, while all the others answer them quickly. */
 function lateLink(draw: Draw, asking: readonly NodeId[]): MessageFilter[] {
   const from = draw.pick(asking, 'late-from');
-  const then = { kind: 'hold', until: draw.between(30, 150, 'late-until') } as const;
-  return [{ from, to: asking.filter((node) => node !== from), nth: 1, type: 'request', then }];
+  const until = draw.between(30, 150, 'late-until');
+  return [filters.holdUntil({ from, to: asking.filter((node) => node !== from), nth: 1, type: 'request' }, until)];
 }
 
 /** Individual slow requests. Other processes make requests in the meantime, and must not assume that they are first. */
 const slowRequests = (draw: Draw): MessageFilter[] => [
-  { type: 'request', chance: draw.between(0.05, 0.3, 'slow-requests'), then: { kind: 'deliver', delay: [10, 60] } },
+  filters.delay({ type: 'request', chance: draw.between(0.05, 0.3, 'slow-requests') }, [10, 60]),
 ];
 
 const graphs = [clocks.star, clocks.line, clocks.ring];
@@ -92,7 +99,7 @@ const graphs = [clocks.star, clocks.line, clocks.ring];
 /** In half of the runs only a few processes, from anywhere in the order, make requests, so they compete repeatedly. */
 function whoAsks(draw: Draw, nodes: readonly NodeId[]): readonly NodeId[] {
   if (nodes.length < 3 || draw.chance('all') < 0.5) return nodes;
-  const keen = new Map(nodes.map((node, place) => [node, draw.chance('keen', place)]));
+  const keen = new Map(nodes.map((node, index) => [node, draw.chance('keen', index)]));
   const some = [...nodes].sort((a, b) => (keen.get(a) ?? 0) - (keen.get(b) ?? 0)).slice(0, draw.integer(2, 4, 'some'));
   return nodes.filter((node) => some.includes(node));
 }
@@ -196,7 +203,7 @@ export const storms = [
             fifo: true,
             filters: [
               ...maybe(draw, 'holds', holds(draw, ids, 4, 40)),
-              { from: slow, to: slowTo, then: { kind: 'deliver', delay: [10, 30] } },
+              filters.delay({ from: slow, to: slowTo }, [10, 30]),
             ],
           },
           faults: wait > 0 && heldAt === undefined ? [silence] : maybe(draw, 'pauses', pauses(draw, ids, 3, 300, 40)),

@@ -1,61 +1,13 @@
 /**
- * Lab 01, hand-written schedules, each aimed at one common mistake. An ordering rule says nothing about a grant or
- * delivery that never happens. In the middle of a script such a step is a `given`, and at the end another rule reports
- * it.
+ * Lab 01 B, hand-written schedules, each aimed at one common mistake. An ordering rule says nothing about a grant that
+ * never happens. In the middle of a script such a grant is assumed, and at the end another rule reports it.
  */
 
 import { script, type Test, typed } from '#course';
 import * as clocks from '#lab/01-lamport-clock';
-import { broadcastScenarios } from './broadcast-scenarios.ts';
-import { dutyScenarios } from './duties.ts';
 
-const { asks, calm, calmFifo, expectReceipt, named, partA, partB } = clocks;
-const { expect, assume, hold, never, release, releaseAll, wait } = script;
-
-const clockScenarios: readonly Test[] = [
-  /**
-   * Both sides have had the same number of events, so the receiver's clock equals the message's stamp. The deadlines
-   * are generous, because this scenario belongs to a duty.
-   */
-  partA.scenario({
-    id: 'equal-clocks',
-    title: 'messages between processes that have had equally many events',
-    properties: [clocks.clockCondition],
-    ownRule: clocks.everyEventStamped,
-    world: calm(named(2), 11_000),
-    script: [
-      asks('p1', 'local', 'e1'),
-      asks('p2', 'local', 'e2'),
-      asks('p2', 'local', 'e3'),
-      asks('p1', 'send', 'm1', 'p2'),
-      expectReceipt('p2', 'm1', 5000),
-      asks('p1', 'local', 'e4'),
-      asks('p2', 'send', 'm2', 'p1'),
-      expectReceipt('p1', 'm2', 5000),
-    ],
-  }),
-
-  /** The receiver's clock is far ahead of the message's stamp, and must not go back. */
-  partA.scenario({
-    id: 'late-message',
-    title: 'a message arrives long after it was sent',
-    properties: [clocks.clockCondition],
-    ownRule: clocks.everyEventStamped,
-    world: calm(named(3), 500),
-    script: [
-      hold({ from: 'p1', to: 'p2' }),
-      asks('p1', 'send', 'm1', 'p2'),
-      ...['e1', 'e2', 'e3', 'e4', 'e5', 'e6', 'e7', 'e8'].map((id) => asks('p2', 'local', id)),
-      asks('p3', 'local', 'e9'),
-      asks('p3', 'send', 'm2', 'p2'),
-      expectReceipt('p2', 'm2'),
-      releaseAll,
-      expectReceipt('p2', 'm1'),
-      asks('p2', 'send', 'm3', 'p1'),
-      expectReceipt('p1', 'm3'),
-    ],
-  }),
-];
+const { calm, calmFifo, named, partB, releaseOf, requestOf } = clocks;
+const { ask, assume, delivered, expect, heal, hold, never, output, pause, release, resume, wait } = script;
 
 const turn = { think: 2, hold: 3 };
 
@@ -68,7 +20,7 @@ const releasing = typed<clocks.MutexTypes>().workload<null>({
   }),
 });
 
-const mutexScenarios: readonly Test[] = [
+export const mutexScenarios: readonly Test[] = [
   /**
    * Neither process has heard from the other when it makes its request, so p1 comes first even though p3 is already
    * waiting. p1's request is still in flight to p3 long after p2 has answered p3.
@@ -81,14 +33,14 @@ const mutexScenarios: readonly Test[] = [
     world: calmFifo(named(5), 1000, clocks.mutexWorkload({ p1: [{ ...turn, think: 3 }], p3: [turn] })),
     script: [
       hold({ from: 'p1', to: 'p3' }),
-      assume(script.delivered({ from: 'p3', to: 'p5', type: 'request' }), 100, "p3's request never reached p5."),
+      assume(delivered({ from: 'p3', to: 'p5', type: 'request' }), 100, "p3's request never reached p5."),
       never(
-        script.output('p3'),
+        output('p3'),
         300,
         'p3 was granted the resource although it had received nothing from p1, so an earlier request from p1 could ' +
           'still have been in flight (rule 5, ii).',
       ),
-      releaseAll,
+      heal('late'),
     ],
   }),
 
@@ -101,11 +53,11 @@ const mutexScenarios: readonly Test[] = [
     world: calmFifo(['p3', 'p2', 'p1'], 1000, releasing),
     script: [
       hold({ from: 'p1', to: 'p3' }),
-      asks('p1', 'request', 'a'),
-      assume(script.delivered({ from: 'p1', to: 'p2', type: 'request' }), 100, "p1's request never reached p2."),
-      asks('p2', 'request', 'b'),
+      ask('p1', requestOf('a')),
+      assume(delivered({ from: 'p1', to: 'p2', type: 'request' }), 100, "p1's request never reached p2."),
+      ask('p2', requestOf('b')),
       wait(300),
-      releaseAll,
+      heal('late'),
     ],
   }),
 
@@ -120,10 +72,10 @@ const mutexScenarios: readonly Test[] = [
       hold({ from: 'p3', to: 'p2' }),
       wait(40),
       hold({ from: 'p1', to: 'p3' }),
-      assume(script.delivered({ from: 'p1', to: 'p2', type: 'request' }), 150, "p1's request never reached p2."),
+      assume(delivered({ from: 'p1', to: 'p2', type: 'request' }), 150, "p1's request never reached p2."),
       release({ from: 'p3', to: 'p2' }),
       wait(100),
-      releaseAll,
+      heal('late'),
     ],
   }),
 
@@ -137,12 +89,12 @@ const mutexScenarios: readonly Test[] = [
     properties: [clocks.gc1OneHolder, clocks.gc3EveryRequestGranted],
     ownRule: clocks.grantOrder,
     world: calmFifo(named(10), 3000, releasing),
-    script: [['p10', 'p4', 'p7'] as const, ['p1', 'p5', 'p8'] as const].flatMap(([silent, first, second]) => [
-      { kind: 'pause', node: silent },
-      asks(first, 'request', `${first}-asks`),
-      asks(second, 'request', `${second}-asks`),
+    script: [['p10', 'p4', 'p7'] as const, ['p1', 'p5', 'p8'] as const].map(([silent, first, second]) => [
+      pause(silent),
+      ask(first, requestOf(`${first}-asks`)),
+      ask(second, requestOf(`${second}-asks`)),
       assume(
-        script.delivered({ from: first, to: second, type: 'request' }),
+        delivered({ from: first, to: second, type: 'request' }),
         100,
         `${first}'s request never reached ${second}.`,
       ),
@@ -152,7 +104,7 @@ const mutexScenarios: readonly Test[] = [
         `The resource was granted while ${silent} was silent, so an earlier request from ${silent} could still ` +
           'have been in flight (rule 5, ii).',
       ),
-      { kind: 'resume', node: silent },
+      resume(silent),
       wait(100),
     ]),
   }),
@@ -168,26 +120,26 @@ const mutexScenarios: readonly Test[] = [
     ownRule: clocks.grantOrder,
     world: calm(named(3), 1000, { network: { delay: 5, fifo: true } }),
     script: [
-      asks('p2', 'request', 'b'),
-      assume(script.output('p2'), 100, 'p2, which made the first and only request, was never granted the resource.'),
+      ask('p2', requestOf('b')),
+      assume(output('p2'), 100, 'p2, which made the first and only request, was never granted the resource.'),
       hold({ from: 'p2', to: 'p1' }),
-      asks('p2', 'release', 'b'),
+      ask('p2', releaseOf('b')),
       wait(20),
       // p3 has seen the release, so its events from now on have later times, and p1 hears about them.
-      asks('p3', 'request', 'c'),
-      assume(script.output('p3'), 100, 'p3 requested the resource after p2 had released it, but was never granted it.'),
-      asks('p3', 'release', 'c'),
+      ask('p3', requestOf('c')),
+      assume(output('p3'), 100, 'p3 requested the resource after p2 had released it, but was never granted it.'),
+      ask('p3', releaseOf('c')),
       wait(20),
-      asks('p1', 'request', 'a'),
+      ask('p1', requestOf('a')),
       wait(50),
       release({ from: 'p2', to: 'p1', type: 'release' }),
       never(
-        script.output('p1'),
+        output('p1'),
         200,
         'p1 was granted the resource, but since its request the test has held back every message from p2 except ' +
           'the release of an older request (rule 5, ii).',
       ),
-      releaseAll,
+      heal('late'),
     ],
   }),
 
@@ -198,21 +150,19 @@ const mutexScenarios: readonly Test[] = [
     ownRule: clocks.gc3EveryRequestGranted,
     world: calmFifo(['p1'], 500, releasing),
     script: [
-      asks('p1', 'request', 'a'),
+      ask('p1', requestOf('a')),
       expect(
-        script.output('p1', { type: 'granted' }),
+        output('p1', { type: 'granted' }),
         50,
         'p1 has no other process to wait for, but was not granted the resource.',
       ),
       wait(10),
-      asks('p1', 'request', 'b'),
+      ask('p1', requestOf('b')),
       expect(
-        script.output('p1', { type: 'granted' }),
+        output('p1', { type: 'granted' }),
         50,
         'p1 released the resource and requested it again, but was not granted it.',
       ),
     ],
   }),
 ];
-
-export const scenarios = [...clockScenarios, ...mutexScenarios, ...broadcastScenarios, ...dutyScenarios];

@@ -1,11 +1,12 @@
 /** Lab 01, part C: many broadcasts among few processes. */
-import { type Draw, type MessageFilter, type NodeId, type RequestPlan, textsOf, within } from '#course';
+
+import { type Draw, filters, type MessageFilter, type NodeId, type RequestPlan, textsOf, times, within } from '#course';
 import * as clocks from '#lab/01-lamport-clock';
 import { castOf, EVENTS_MAX, longWait } from './sizes.ts';
 
 const { anyIds, partC, playedC, processes, promises } = clocks;
 
-const idsOf = (draw: Draw, count: number) => textsOf(draw, promises.ids, count, (place) => `b${place + 1}`, 'requests');
+const idsOf = (draw: Draw, count: number) => textsOf(draw, promises.ids, count, (index) => `b${index + 1}`, 'requests');
 
 /** Joined to a count without a separator, on either side, one of these ids looks like another. */
 const alike = [
@@ -28,13 +29,9 @@ function backlogOf(draw: Draw): number {
 /** Holds back some of the broadcasts on a link, beginning with the first. The last of them arrives at `until`. */
 function gaps(from: NodeId, to: NodeId, backlog: number, until: number): MessageFilter[] {
   const count = backlog > AT_ONCE_MAX ? Math.ceil(backlog / GAP) : 1;
-  return Array.from({ length: count }, (_, i) => ({
-    from,
-    to,
-    type: 'broadcast',
-    nth: 1 + GAP * i,
-    then: { kind: 'hold', until: until - 10 * (count - 1 - i) },
-  }));
+  return times(count, (i) =>
+    filters.holdUntil({ from, to, type: 'broadcast', nth: 1 + GAP * i }, until - 10 * (count - 1 - i)),
+  );
 }
 
 const backlogStorm = playedC.storm({

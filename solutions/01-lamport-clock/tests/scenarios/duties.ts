@@ -1,6 +1,10 @@
 /** Lab 01: the plainest scenarios of the duties in lab.json. They ask whether a job gets done at all, not how soon. */
+
 import { script, type Test } from '#course';
 import * as clocks from '#lab/01-lamport-clock';
+
+const { read } = clocks;
+const { ask, expect, output } = script;
 
 const two = clocks.named(2);
 
@@ -42,8 +46,8 @@ export const dutyScenarios: readonly Test[] = [
       })),
     }),
     script: [
-      clocks.asks('p1', 'read', 'r1'),
-      script.expect(script.output('p1', { type: 'reading' }), PATIENCE, 'p1 never answered the read request r1.'),
+      ask('p1', read('r1')),
+      expect(output('p1', { type: 'reading' }), PATIENCE, 'p1 never answered the read request r1.'),
     ],
   }),
 ];

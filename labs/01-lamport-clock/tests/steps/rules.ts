@@ -1,6 +1,6 @@
-/** What the checks in `steps.ts` look for that a script cannot say, because it relates several moments of a run. */
+/** What the steps' checks look for that a script cannot say, because it relates several moments of a run. */
 import { entry, type NodeId, ofLesson, type Ref, typed, Violation } from '#course';
-import type { LogicalTypes, MutexTypes } from './index.ts';
+import type { LogicalTypes, MutexTypes } from '../protocol.ts';
 
 /** By the id of a send: the stamp, as JSON, of its message or of its output, whichever came first. */
 type Stamps = { [id: string]: { readonly stamp: string; readonly ref: Ref } };

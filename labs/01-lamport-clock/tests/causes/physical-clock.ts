@@ -1,6 +1,6 @@
 /** Part D ★: what a failing run shows about a physical clock. Undefined means that it shows nothing. */
 import { type FailingRun, type RanHandler, showName, showValue } from '#course';
-import type { PhysicalTypes } from '../rules/protocols.ts';
+import type { PhysicalTypes } from '../protocol.ts';
 import { round, tick } from '../rules/rounding.ts';
 
 type Run = FailingRun<PhysicalTypes>;

@@ -8,13 +8,13 @@ export type Arc = readonly [from: NodeId, to: NodeId];
 export const ring = (nodes: readonly NodeId[]): Arc[] =>
   nodes.length < 2 ? [] : nodes.map((node, i) => [node, nodes[(i + 1) % nodes.length] ?? node]);
 
-const bothWays = ([a, b]: Arc): Arc[] => [
+const andBack = ([a, b]: Arc): Arc[] => [
   [a, b],
   [b, a],
 ];
-export const line = (nodes: readonly NodeId[]): Arc[] => ring(nodes).slice(0, -1).flatMap(bothWays);
+export const line = (nodes: readonly NodeId[]): Arc[] => ring(nodes).slice(0, -1).flatMap(andBack);
 export const star = ([centre = '', ...points]: readonly NodeId[]): Arc[] =>
-  points.flatMap((point) => bothWays([centre, point]));
+  points.flatMap((point) => andBack([centre, point]));
 
 /** A random strongly connected graph. The arcs are redrawn until every process can reach every other. */
 export function randomGraph(draw: Draw, nodes: readonly NodeId[]): Arc[] {
@@ -27,16 +27,16 @@ export function randomGraph(draw: Draw, nodes: readonly NodeId[]): Arc[] {
 
 /** The longest of the shortest paths; infinite when some process cannot be reached from another. */
 export function diameter(nodes: readonly NodeId[], arcs: readonly Arc[]): number {
-  const stepsFrom = (start: NodeId): number => {
+  const hopsFrom = (start: NodeId): number => {
     const reached = new Set([start]);
-    for (let steps = 0; ; steps++) {
-      if (reached.size === nodes.length) return steps;
+    for (let hops = 0; ; hops++) {
+      if (reached.size === nodes.length) return hops;
       const next = arcs.filter(([from, to]) => reached.has(from) && !reached.has(to));
       if (next.length === 0) return Number.POSITIVE_INFINITY;
       for (const [, to] of next) reached.add(to);
     }
   };
-  return Math.max(...nodes.map(stepsFrom));
+  return Math.max(...nodes.map(hopsFrom));
 }
 
 /** The same, computed from each process's options. A shrunk run may lack some of the neighbours that they name. */

@@ -1,6 +1,7 @@
 /** What is graded: one class per part. `partA.scenario(…)` and similar calls define a test for that part. */
+
 import { type Loose, type Protocol, type Role, roleOf, type TSchema, type TypesOf, testsOf } from '#course';
-import * as messages from '../../messages.ts';
+import * as messages from '../messages.ts';
 
 const protocol = <Message extends TSchema, Request extends TSchema, Output extends TSchema, Status extends TSchema>(
   name: string,
@@ -53,7 +54,7 @@ export const partB = testsOf('B', mutexProtocol);
 export const partC = testsOf('C', vectorProtocol);
 export const partD = testsOf('D', physicalProtocol);
 
-/** Adds the role `played`, filled by this class of `../played.ts`. */
+/** Adds the role `played`, filled by this class of `played.ts`. */
 const withPlayed = ({ id, message, roles }: Protocol & { roles: { process: Role } }, name: string): Protocol => ({
   id,
   message,
