@@ -1,12 +1,12 @@
 /** The pictures of state: events along logical time, request queues, vectors with deliveries, and clock readings. */
 import {
   type Box,
+  type DetailedViolation,
   type DrawPicture,
-  mentions,
+  involves,
   type NodeId,
   type NodeView,
   type Picture,
-  showName,
   withDashes,
 } from '#course';
 import {
@@ -22,7 +22,7 @@ import { round } from './rules/rounding.ts';
 
 const COLUMNS_MAX = 8;
 
-export const picture: DrawPicture<AnyPartTypes> = (nodes, violation) => {
+export const picture: DrawPicture<AnyPartTypes> = (nodes, _sentence, violation) => {
   const status = nodes.find((it) => it.status !== null)?.status;
   if (status === undefined || status === null) return undefined;
   // All processes of a world follow one protocol, which their options or the shape of a status identify.
@@ -43,13 +43,13 @@ function kept(all: readonly number[], wanted: readonly number[], room: number): 
 }
 
 /** A sentence for the legend of a report whose picture has too little room, or ''. */
-const omission = (violation: string, shown: number, all: number, what: string): string =>
-  violation !== '' && shown < all ? ` Only ${shown} of ${all} ${what} are shown.` : '';
+const omission = (violation: DetailedViolation | undefined, shown: number, all: number, what: string): string =>
+  violation !== undefined && shown < all ? ` Only ${shown} of ${all} ${what} are shown.` : '';
 
-function events(nodes: readonly NodeView<ClockTypes>[], violation: string): Picture {
+function events(nodes: readonly NodeView<ClockTypes>[], violation: DetailedViolation | undefined): Picture {
   const outputs = nodes.map((view) => view.outputs.map(({ value }) => value));
   const all = outputs.flat();
-  const named = all.filter(({ id }) => mentions(violation, showName(id)));
+  const named = all.filter(({ id }) => involves(violation, id));
   const stamps = kept(
     all.map(({ stamp }) => stamp),
     named.map(({ stamp }) => stamp),
@@ -81,10 +81,10 @@ function events(nodes: readonly NodeView<ClockTypes>[], violation: string): Pict
   };
 }
 
-function queues(nodes: readonly NodeView<MutexTypes>[], violation: string): Picture {
+function queues(nodes: readonly NodeView<MutexTypes>[], violation: DetailedViolation | undefined): Picture {
   const ids = nodes.map(({ node }) => node);
   const room = Math.min(ids.length, COLUMNS_MAX);
-  const senders = 2 * ids.length <= COLUMNS_MAX ? ids : ids.filter((id) => mentions(violation, id)).slice(0, 2);
+  const senders = 2 * ids.length <= COLUMNS_MAX ? ids : ids.filter((id) => involves(violation, id)).slice(0, 2);
   return withDashes('a process’s own request, unless it is holding', violation, {
     legend:
       'Each process’s clock, state and queue, all according to its status. This picture sorts the queue by ⇒.' +
@@ -146,12 +146,12 @@ function broadcastsAt({ options, outputs, received }: NodeView<VectorTypes>, ids
   return [...delivered, ...held.map(({ from, message }) => ({ ...item(message.id, from), isTentative: true }))];
 }
 
-function vectors(nodes: readonly NodeView<VectorTypes>[], violation: string): Picture {
+function vectors(nodes: readonly NodeView<VectorTypes>[], violation: DetailedViolation | undefined): Picture {
   const ids = nodes.map(({ node }) => node);
   const lists = nodes.map((view) => broadcastsAt(view, ids));
-  // Keep the broadcasts that the violation names, at the processes that it names.
-  const named = lists.filter((_, index) => mentions(violation, ids[index] ?? ''));
-  const wanted = named.flatMap((list) => list.flatMap(({ text }, i) => (mentions(violation, showName(text)) ? i : [])));
+  // Keep the broadcasts that the violation involves, at the processes that it involves.
+  const named = lists.filter((_, index) => involves(violation, ids[index] ?? ''));
+  const wanted = named.flatMap((list) => list.flatMap(({ text }, i) => (involves(violation, text) ? i : [])));
   const { longest, numbers, boxes } = newest(lists, wanted, Math.max(2, COLUMNS_MAX - ids.length), ids.length);
   const deliveries = numbers.length > 0 ? ', then the broadcasts in the order in which the process delivered them' : '';
   return withDashes('arrived, but not delivered', violation, {
@@ -171,19 +171,19 @@ function vectors(nodes: readonly NodeView<VectorTypes>[], violation: string): Pi
 }
 
 /** Shows readings rather than statuses, which date from different moments and so cannot be compared. */
-function readings(nodes: readonly NodeView<PhysicalTypes>[], violation: string): Picture {
+function readings(nodes: readonly NodeView<PhysicalTypes>[], violation: DetailedViolation | undefined): Picture {
   const lists = nodes.map(({ outputs }) =>
     outputs.map(({ value: { time } }, i): Item => {
-      const text = violation === '' ? time.toFixed(0) : `${round(time)}`; // as in the sentence
+      const text = violation === undefined ? time.toFixed(0) : `${round(time)}`; // as in the sentence
       const previous = outputs[i - 1]?.value.time;
       if (previous === undefined) return { text };
       const change = Math.abs(time - previous).toFixed(1);
       return time < previous ? { text, detail: `−${change}`, colour: 'bad' } : { text, detail: `+${change}` };
     }),
   );
-  const named = nodes.filter(({ node }) => mentions(violation, node));
+  const named = nodes.filter(({ node }) => involves(violation, node));
   const wanted = named.flatMap(({ outputs }) => [...outputs.keys()].slice(-2));
-  const { longest, numbers, boxes } = newest(lists, wanted, violation === '' ? 6 : 4, 0);
+  const { longest, numbers, boxes } = newest(lists, wanted, violation === undefined ? 6 : 4, 0);
   const hasChanges = boxes.flat().some(({ detail }) => detail !== undefined);
   return {
     legend:

@@ -1,6 +1,16 @@
 /** What is graded: one class per part. `partA.scenario(…)` and similar calls define a test for that part. */
 
-import { type Loose, type Protocol, type Role, roleOf, type TSchema, type TypesOf, testsOf } from '#course';
+import {
+  type Loose,
+  type NodeId,
+  type PropertyContext,
+  type Protocol,
+  type Role,
+  roleOf,
+  type TSchema,
+  type TypesOf,
+  testsOf,
+} from '#course';
 import * as messages from '../messages.ts';
 
 const protocol = <Message extends TSchema, Request extends TSchema, Output extends TSchema, Status extends TSchema>(
@@ -66,3 +76,7 @@ export const playedB = testsOf('B', withPlayed(mutexProtocol, 'PlayedMutex'));
 export const playedC = testsOf('C', withPlayed(vectorProtocol, 'PlayedVector'));
 
 export const isPlayed = (options: unknown): boolean => Object.hasOwn(options ?? {}, 'step');
+
+/** The processes of a world that the test plays. A violation never blames them. */
+export const playedIn = ({ nodes, options }: Pick<PropertyContext<ClockTypes>, 'nodes' | 'options'>): NodeId[] =>
+  nodes.filter((node) => isPlayed(options[node]));

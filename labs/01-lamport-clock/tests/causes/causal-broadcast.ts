@@ -1,11 +1,11 @@
 /** Part C: what a failing run shows about its broadcasts. Undefined means that it shows nothing. */
-import { type FailingRun, mentions, type NodeId, type RanHandler, showName, showValue } from '#course';
+import { type FailingRun, type NodeId, outputs, received, sent, showName, showValue } from '#course';
 import type { Vector } from '../../messages.ts';
 import type { VectorTypes } from '../protocol.ts';
 import { show } from '../rules/events.ts';
+import { awaitedId } from './run.ts';
 
 type Run = FailingRun<VectorTypes>;
-type Handler = RanHandler<VectorTypes>;
 
 interface Broadcast {
   readonly id: string;
@@ -20,12 +20,8 @@ const broadcastsOf = ({ handlers }: Run): Broadcast[] =>
   );
 
 /** What the process has delivered, in order: the event of each delivery, by id. */
-const deliveriesAt = ({ handlers }: Run, node: NodeId): Map<string, number> =>
-  new Map(
-    handlers
-      .filter((it) => it.node === node)
-      .flatMap(({ n, outputs }) => outputs.filter(({ type }) => type === 'deliver').map(({ id }) => [id, n] as const)),
-  );
+const deliveriesAt = (run: Run, node: NodeId): Map<string, number> =>
+  new Map(outputs(run.handlersOf(node), 'deliver').map(({ by, value }) => [value.id, by.n]));
 
 /** The broadcasts that its origin had sent or delivered before it. */
 function predecessors(run: Run, { origin, n }: Broadcast): Broadcast[] {
@@ -33,10 +29,9 @@ function predecessors(run: Run, { origin, n }: Broadcast): Broadcast[] {
   return broadcastsOf(run).filter((it) => (it.origin === origin ? it.n : (delivered.get(it.id) ?? n)) < n);
 }
 
-function arrivalOf({ handlers }: Run, node: NodeId, { id }: Broadcast) {
-  for (const { node: at, n, message } of handlers)
-    if (at === node && message?.type === 'broadcast' && message.id === id) return { n, after: message.after };
-  return undefined;
+function arrivalOf(run: Run, node: NodeId, { id }: Broadcast) {
+  const arrival = received(run.handlersOf(node), 'broadcast').find(({ message }) => message.id === id);
+  return arrival && { n: arrival.n, after: arrival.message.after };
 }
 
 /** For each process: how many of its broadcasts `after` counts, and how many really come before this one. */
@@ -87,7 +82,7 @@ export function stuckBroadcast(run: Run): string | undefined {
   const finding = broadcast && whyUndelivered(run, node, broadcast);
   if (broadcast === undefined || finding === undefined) return undefined;
   const name = showName(broadcast.id);
-  return mentions(run.because, name) ? finding : `${node} has not delivered the earlier ${name} either. ${finding}`;
+  return broadcast.id === awaitedId(run) ? finding : `${node} has not delivered the earlier ${name} either. ${finding}`;
 }
 
 function whyUndelivered(run: Run, node: NodeId, broadcast: Broadcast): string | undefined {
@@ -95,9 +90,7 @@ function whyUndelivered(run: Run, node: NodeId, broadcast: Broadcast): string | 
   const { id, origin, n } = broadcast;
   const name = showName(id);
   if (origin === node) return `${node} broadcast ${name} in #${n}, but did not deliver it to its own application.`;
-  const isSent = ({ sends }: Handler) =>
-    sends.some(({ to, message }) => to === node && message.type === 'broadcast' && message.id === id);
-  if (!run.handlers.some(isSent))
+  if (!sent(run.handlers, 'broadcast').some(({ to, message }) => to === node && message.id === id))
     return `${origin} was asked to broadcast ${name} in #${n}, but did not send it to ${node}.`;
   const arrival = arrivalOf(run, node, broadcast);
   if (arrival === undefined) return undefined;
@@ -120,8 +113,8 @@ function whyUndelivered(run: Run, node: NodeId, broadcast: Broadcast): string | 
 }
 
 /** For a process that delivers from a timer. */
-function waitForTimer({ handlers, wait }: Run, node: NodeId, ready: number): string | undefined {
-  const own = handlers.filter((it) => it.node === node);
+function waitForTimer(run: Run, node: NodeId, ready: number): string | undefined {
+  const own = run.handlersOf(node);
   const name = own.findLast((it) => it.timer !== undefined && it.outputs.length > 0)?.timer;
   if (name === undefined) return undefined;
   const since = own.filter(({ n }) => n >= ready);
@@ -130,14 +123,15 @@ function waitForTimer({ handlers, wait }: Run, node: NodeId, ready: number): str
   );
   if (reset !== undefined && since.every(({ n, timer }) => n === ready || timer !== name))
     return `It delivers from the timer ${showValue(name)}, and setting that again, as in #${reset.n}, puts it off.`;
-  const isSet = wait?.timers.some((it) => it.node === node && it.name === name);
+  const isSet = run.wait?.timers.some((it) => it.node === node && it.name === name);
   return isSet ? `It leaves deliveries to the timer ${showValue(name)}. Deliver all you can at once.` : undefined;
 }
 
 /** Whether `after` is too large for a process, one of whose broadcasts the sender was holding back. */
-export function countsArrivals({ second, nodes }: Run): boolean {
+export function countsArrivals(run: Run): boolean {
+  const { second, nodes } = run;
   const message = second?.sends[0]?.message;
-  const sender = nodes.find(({ node }) => node === second?.node);
+  const sender = run.viewOf(second?.node);
   if (message?.type !== 'broadcast' || sender === undefined) return false;
   return nodes.some(({ node }, i) => {
     const arrived = sender.received.filter((it) => it.from === node && it.message.type === 'broadcast').length;

@@ -1,5 +1,5 @@
 /** Part B: what a failing run shows about its requests. Undefined means that it shows nothing. */
-import { type FailingRun, type NodeId, type RanHandler, showName } from '#course';
+import { type FailingRun, type NodeId, type RanHandler, sent, showName } from '#course';
 import type { MutexTypes } from '../protocol.ts';
 
 type Run = FailingRun<MutexTypes>;
@@ -54,18 +54,18 @@ export function clockBehind({ handlers }: Run): string | undefined {
     if (message !== undefined && from !== node && message.time > (heard.get(node)?.time ?? -1))
       heard.set(node, { time: message.time, n });
     for (const { type, time } of sends.filter(({ to }) => to !== node).map((it) => it.message)) {
-      const sent = `In #${n}, ${node} sent ${type}(time=${time}), although it had`;
+      const start = `In #${n}, ${node} sent ${type}(time=${time}), although it had`;
       const [got, last] = [heard.get(node), said.get(node)];
       if (last !== undefined && time < last.time)
-        return `${sent} sent the time ${last.time} in #${last.n}. A message must carry the clock’s current value.`;
+        return `${start} sent the time ${last.time} in #${last.n}. A message must carry the clock’s current value.`;
       if (got !== undefined && time < got.time + (request?.type === 'request' ? 1 : 0)) {
-        const received =
+        const receipt =
           got.n === n ? `just received the time ${got.time}` : `received the time ${got.time} in #${got.n}`;
         const rule =
           time === got.time
             ? 'A request is a new event, and needs a later time.'
             : 'The clock must catch up with every time received, and each message must carry the current time.';
-        return `${sent} ${received}. ${rule}`;
+        return `${start} ${receipt}. ${rule}`;
       }
       said.set(node, { time, n });
     }
@@ -187,9 +187,8 @@ export function stuckRequest(run: Run): string | undefined {
   return followsFiveRules(run) ? missedChance(run, turn) : undefined;
 }
 
-function noRequest({ handlers }: Run, { node, asked }: Turn, peer: NodeId): string | undefined {
-  const isSent = (it: Handler) => it.sends.some(({ to, message }) => to === peer && message.type === 'request');
-  if (handlers.some((it) => it.node === node && it.n >= asked.n && isSent(it))) return undefined;
+function noRequest(run: Run, { node, asked }: Turn, peer: NodeId): string | undefined {
+  if (sent(run.handlersOf(node), 'request').some(({ by, to }) => by.n >= asked.n && to === peer)) return undefined;
   return `${node} was asked for the resource in #${asked.n}, but sent no request to ${peer}.`;
 }
 
@@ -219,7 +218,7 @@ function noRelease(run: Run, { node }: Turn, turns: readonly Turn[]): string | u
 }
 
 function staleStatus(run: Run, { node }: Turn, waiting: readonly Turn[]): string | undefined {
-  const last = run.handlers.findLast((it) => it.node === node);
+  const last = run.handlersOf(node).at(-1);
   if (!last?.after) return undefined;
   const status = `After #${last.n}, the status of ${node}`;
   if (last.after.holding) return `${status} shows holding: true, although it does not hold the resource.`;
@@ -251,19 +250,16 @@ function missedChance(run: Run, { node, asked, time = 0 }: Turn): string | undef
 }
 
 export function extraMessages(run: Run): string | undefined {
-  const sent = run.handlers.flatMap((handler) =>
-    handler.sends.filter(({ to }) => to !== handler.node).map((send) => ({ ...send, handler })),
-  );
   const most = (run.nodes.length - 1) * turnsOf(run).length;
-  for (const type of ['request', 'acknowledge', 'release']) {
-    const alike = sent.filter(({ message }) => message.type === type);
+  for (const type of ['request', 'acknowledge', 'release'] as const) {
+    const alike = sent(run.handlers, type).filter(({ by, to }) => to !== by.node);
     if (alike.length <= most) continue;
     const count = `The run has ${alike.length} \`${type}\` messages, where ${most} would do.`;
-    const isCalledFor = ({ to, handler: { request, message, from } }: (typeof sent)[number]) =>
+    const isCalledFor = ({ to, by: { request, message, from } }: (typeof alike)[number]) =>
       type === 'acknowledge' ? message?.type === 'request' && from === to : request?.type === type;
     const extra = followsFiveRules(run) ? alike.find((it) => !isCalledFor(it)) : undefined;
     if (extra === undefined) return count;
-    return `${count} None of the five rules calls for the one to ${extra.to} in #${extra.handler.n}.`;
+    return `${count} None of the five rules calls for the one to ${extra.to} in #${extra.by.n}.`;
   }
   return undefined;
 }

@@ -3,10 +3,8 @@ import { type FailingRun, type RanHandler, showName, showValue } from '#course';
 import type { PhysicalTypes } from '../protocol.ts';
 import { round, tick } from '../rules/rounding.ts';
 
-type Run = FailingRun<PhysicalTypes>;
+export type Run = FailingRun<PhysicalTypes>;
 type Handler = RanHandler<PhysicalTypes>;
-
-const optionsOf = ({ nodes }: Run, { node }: Handler) => nodes.find((it) => it.node === node)?.options;
 
 /** The messages that the process received between the two facts of the violation. */
 export const arrivalsBetween = ({ handlers, first, second }: Run): Handler[] =>
@@ -38,7 +36,7 @@ export function notSetForward(run: Run): string | undefined {
   const { first } = run;
   if (!first?.message || !first.after || first.from === undefined) return undefined;
   const { node, n, from, message, after } = first;
-  const mu = optionsOf(run, first)?.mu[from] ?? 0;
+  const mu = run.viewOf(node)?.options.mu[from] ?? 0;
   if (after.time >= message.time + mu - tick) return undefined;
   const shows = `After the message in #${n}, ${node}'s status shows ${round(after.time)}`;
   return Math.abs(after.time - message.time) <= tick
@@ -48,19 +46,17 @@ export function notSetForward(run: Run): string | undefined {
 
 /** What became of the timer that should have sent the next message. */
 export function lateRound(run: Run): string | undefined {
-  const { because, handlers, second } = run;
-  const options = second && optionsOf(run, second);
-  const to = options?.neighbours.find(
-    (it) => because.includes(` to ${it} for `) || because.includes(` to ${it} after `),
-  );
+  const { second, violation } = run;
+  const options = run.viewOf(second?.node)?.options;
+  const to = violation.absent?.to?.[0];
   if (second === undefined || options === undefined || to === undefined) return undefined;
   const { node } = second;
-  const own = handlers.filter((it) => it.node === node && it.n < second.n);
-  const sent = own.findLast(({ sends }) => sends.some((it) => it.to === to));
+  const own = run.handlersOf(node).filter((it) => it.n < second.n);
+  const last = own.findLast(({ sends }) => sends.some((it) => it.to === to));
   const others = own.find(({ sends }) => sends.length > 0);
-  if (sent === undefined && others !== undefined)
+  if (last === undefined && others !== undefined)
     return `In #${others.n}, ${node} sent its time, but not to ${to}, which is one of its \`neighbours\`.`;
-  const since = own.filter(({ n }) => n >= (sent?.n ?? 0));
+  const since = own.filter(({ n }) => n >= (last?.n ?? 0));
   const settings = since.flatMap(({ n, event }) =>
     event.effects.flatMap((it) => (it.kind === 'set-timer' ? { ...it, n } : [])),
   );
@@ -68,7 +64,7 @@ export function lateRound(run: Run): string | undefined {
   if (set === undefined) {
     if (own.every(({ event }) => event.effects.every(({ kind }) => kind !== 'set-timer')))
       return `${node} has set no timer since it started.`;
-    return sent?.timer && `${node} has set no timer since the one that fired in #${sent.n}. A timer fires only once.`;
+    return last?.timer && `${node} has set no timer since the one that fired in #${last.n}. A timer fires only once.`;
   }
   if (settings.some(({ name }) => name !== set.name)) return undefined;
   const timer = `the timer ${showValue(set.name)}`;

@@ -1,7 +1,8 @@
 /** Parts A and C: what a failing run shows about its events and their stamps. Undefined means that it shows nothing. */
-import { type FailingRun, mentions, type RanHandler, showName } from '#course';
+import { type FailingRun, type RanHandler, showName } from '#course';
 import type { ClockTypes, LogicalTypes, VectorTypes } from '../protocol.ts';
 import { ordinal, show } from '../rules/events.ts';
+import { awaitedId } from './run.ts';
 
 type Run = FailingRun<LogicalTypes>;
 type Handler = RanHandler<LogicalTypes>;
@@ -72,11 +73,12 @@ function wrongCount({ handlers, nodes }: FailingRun<VectorTypes>, handler: RanHa
   return `In #${n}, ${node}'s own count is ${own.now}, and was ${own.had} before. ${event} must increase it.`;
 }
 
-/** Finds the handler that should have sent or output the event that the violation names. */
-export function missingEvent({ because, handlers, first }: Run): string | undefined {
+/** Finds the handler that should have sent or output the event that the run waits for. */
+export function missingEvent(run: Run): string | undefined {
+  const { handlers, first } = run;
   for (const { node, n, request, message, from, sends, outputs } of first ? [first, ...handlers] : handlers) {
     const id = (request ?? message)?.id;
-    if (id === undefined || from === node || !mentions(because, showName(id))) continue;
+    if (id === undefined || from === node || id !== awaitedId(run)) continue;
     const name = showName(id);
     if (request?.type === 'send' && !sends.some((it) => it.to === request.to && it.message.id === id))
       return `${node} was asked to send ${name} to ${request.to} in #${n}, but sent it no message with that id.`;
@@ -92,5 +94,4 @@ export function missingEvent({ because, handlers, first }: Run): string | undefi
 }
 
 /** False if the status shows the earlier stamp, because then the later stamp is at fault. */
-export const statusDiffers = ({ first, second }: Run): boolean =>
-  String(second?.before?.time) !== String(eventIn(first)?.stamp);
+export const statusDiffers = ({ violation }: Run): boolean => violation.subject?.kind === 'status';

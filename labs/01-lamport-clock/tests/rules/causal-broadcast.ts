@@ -4,6 +4,7 @@
  * holding back.
  */
 import {
+  causeOf,
   entry,
   type Facts,
   type Fold,
@@ -16,13 +17,14 @@ import {
   showName,
   typed,
   Violation,
+  violationKind,
 } from '#course';
 import { countsArrivals, earlyDelivery, stuckBroadcast } from '../causes/causal-broadcast.ts';
 import { isPlayed, type VectorTypes } from '../protocol.ts';
 import { everyEventStamped, oneOutputPerEvent } from './event-outputs.ts';
 import { vectorExactness } from './vector-clock.ts';
 
-const { cause, property } = typed<VectorTypes>();
+const { property } = typed<VectorTypes>();
 
 interface Broadcast {
   readonly id: string;
@@ -65,6 +67,20 @@ function noteBroadcast(state: Dependencies, { node, request, ref }: Facts<Vector
   return state;
 }
 
+/** A broadcast, as an output names it. */
+type Named = Pick<Broadcast, 'id' | 'origin'>;
+type Delivery = Named & { readonly node: NodeId };
+
+const delivers = ({ node, id, origin }: Delivery) => `${node} delivers ${showName(id)} from ${origin}`;
+
+const deliversUnknown = violationKind((it: Delivery) => `${delivers(it)}, which ${it.origin} never broadcast.`);
+const deliversTwice = violationKind((it: Delivery) => `${delivers(it)} a second time.`);
+const deliversEarly = violationKind(
+  ({ missing, ...it }: Delivery & { missing: Named }) =>
+    `${delivers(it)} before ${showName(missing.id)} from ${missing.origin}, which ${it.origin} had ` +
+    `${missing.origin === it.origin ? 'sent' : 'delivered'} before it broadcast ${showName(it.id)}.`,
+);
+
 export const causalDelivery = property<Dependencies>({
   id: 'causal-delivery',
   class: 'safety',
@@ -74,9 +90,9 @@ export const causalDelivery = property<Dependencies>({
     'Nothing is delivered twice.',
   source: 'Birman, Schiper & Stephenson 1991; Schwarz & Mattern 1994',
   cause: [
-    { saying: ['never broadcast'], text: 'The output names the wrong origin or id.' },
-    { saying: ['a second time'], text: 'Deliver each broadcast in one place only, and stop keeping it when you do.' },
-    cause({ text: earlyDelivery }),
+    causeOf(deliversUnknown, 'The output names the wrong origin or id.'),
+    causeOf(deliversTwice, 'Deliver each broadcast in one place only, and stop keeping it when you do.'),
+    earlyDelivery,
   ],
   lecture: 'causal-delivery',
   kind: 'always',
@@ -95,19 +111,27 @@ export const causalDelivery = property<Dependencies>({
       if (value.type !== 'deliver') return state;
       const { id, origin } = value;
       const broadcast = own(state.named, id);
-      const wrong = (how: string, first: Ref) =>
-        new Violation({ facts: [first, ref] }, `${node} delivers ${showName(id)} from ${origin}${how}.`);
-      if (broadcast?.origin !== origin) return wrong(`, which ${origin} never broadcast`, ref);
+      if (broadcast?.origin !== origin) {
+        const field = broadcast ? { path: ['origin'], expected: { is: broadcast.origin } } : { path: ['id'] };
+        return new Violation(
+          { facts: [ref], subject: { kind: 'output', ...field } },
+          deliversUnknown({ node, id, origin }),
+        );
+      }
       const index = state.nodes.indexOf(origin);
       const here = deliveredAt(state, node);
       const earlier = broadcast.after[index] ?? 0;
-      if ((here[index] ?? 0) > earlier) return wrong(' a second time', broadcast.ref);
+      if ((here[index] ?? 0) > earlier)
+        return new Violation({ facts: [broadcast.ref, ref] }, deliversTwice({ node, id, origin }));
       for (const [i, other] of state.nodes.entries()) {
         const count = here[i] ?? 0;
         const missing = count < (broadcast.after[i] ?? 0) ? state.made[i]?.[count] : undefined;
         if (missing === undefined) continue;
-        const why = `which ${origin} had ${i === index ? 'sent' : 'delivered'} before it broadcast ${showName(id)}`;
-        return wrong(` before ${showName(missing.id)} from ${other}, ${why}`, missing.ref);
+        // The origin may have said too little about what comes first.
+        return new Violation(
+          { facts: [missing.ref, ref], nodes: [...new Set([node, origin])] },
+          deliversEarly({ node, id, origin, missing: { id: missing.id, origin: other } }),
+        );
       }
       here[index] = earlier + 1;
       if (broadcast.early.includes(node)) state.exercised = true;
@@ -115,6 +139,28 @@ export const causalDelivery = property<Dependencies>({
     },
   },
 });
+
+const countsUndelivered = violationKind(
+  ({
+    node,
+    id,
+    origin,
+    says,
+    delivered,
+  }: {
+    node: NodeId;
+    id: string;
+    origin: NodeId;
+    says: number;
+    delivered: number;
+  }) =>
+    `${node}'s ${showName(id)} says that ${says} of ${origin}'s broadcasts come before it (\`after\`), but ${node} ` +
+    `had delivered ${delivered}.`,
+);
+const neverDelivers = violationKind(
+  ({ id, nodes }: { id: string; nodes: readonly NodeId[] }) =>
+    `${showName(id)} has still not been delivered at ${nodes.join(', ')} when the run ends.`,
+);
 
 const needlessWait: Rule = {
   id: 'no-needless-wait',
@@ -124,11 +170,12 @@ const needlessWait: Rule = {
     'processes that the sender had not delivered.',
   source: 'Birman, Schiper & Stephenson 1991',
   cause: [
-    cause({ saying: ['has still not been delivered'], text: stuckBroadcast }),
-    cause({
-      if: countsArrivals,
-      text: '`after` counts broadcasts that have arrived but are still held back, so others must wait for them too.',
-    }),
+    causeOf(neverDelivers, stuckBroadcast),
+    causeOf(
+      countsUndelivered,
+      '`after` counts broadcasts that have arrived but are still held back, so others must wait for them too.',
+      { if: countsArrivals },
+    ),
   ],
   lecture: 'causal-delivery',
 };
@@ -151,10 +198,13 @@ export const noNeedlessWait = property<Dependencies>({
         if (origin === node) continue;
         if (delivered > 0) state.exercised = true;
         if (says <= delivered) continue;
-        const because =
-          `${node}'s ${showName(message.id)} says that ${says} of ${origin}'s broadcasts come before it ` +
-          `(\`after\`), but ${node} had delivered ${delivered}.`;
-        return new Violation({ facts: [broadcast.ref, ref] }, because);
+        return new Violation(
+          {
+            facts: [broadcast.ref, ref],
+            subject: { kind: 'send', path: ['after', i], expected: { atMost: delivered } },
+          },
+          countsUndelivered({ node, id: message.id, origin, says, delivered }),
+        );
       }
       return state;
     },
@@ -204,8 +254,8 @@ function undelivered({ owed }: Owed): Overdue | undefined {
     .sort(([, a], [, b]) => a.ref - b.ref);
   if (late === undefined) return undefined;
   const [id, { nodes, ref }] = late;
-  const because = `${showName(id)} has still not been delivered at ${nodes.join(', ')} when the run ends.`;
-  return new Overdue({ nodes, must: `deliver ${showName(id)}`, since: ref }, because);
+  const absent = { kind: 'output', pattern: { type: 'deliver', id } } as const;
+  return new Overdue({ nodes, must: `deliver ${showName(id)}`, absent, since: ref }, neverDelivers({ id, nodes }));
 }
 
 /** For worlds that leave time for a slow process: see `whileDelivering`. */
@@ -214,7 +264,7 @@ export const deliveredEverywhere = property<Owed>({
   class: 'liveness',
   rule: 'Every broadcast is delivered at every process, including its sender, even while other messages keep arriving.',
   source: 'Birman, Schiper & Stephenson 1991',
-  cause: [cause({ text: stuckBroadcast })],
+  cause: [stuckBroadcast],
   lecture: 'causal-delivery',
   kind: 'eventually',
   ...owedDeliveries,

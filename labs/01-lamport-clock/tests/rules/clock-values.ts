@@ -3,6 +3,9 @@
  * processes see. The status shows the clock more often, and is held to the same limits by a rule of its own.
  */
 import {
+  causeOf,
+  type Evidence,
+  type ExpectedValue,
   type Facts,
   type Micros,
   millisBetween,
@@ -12,12 +15,13 @@ import {
   type Ref,
   typed,
   Violation,
+  violationKind,
 } from '#course';
-import { arrivalsBetween, notSetForward, setBack, twoClocks } from '../causes/physical-clock.ts';
+import { arrivalsBetween, notSetForward, type Run, setBack, twoClocks } from '../causes/physical-clock.ts';
 import type { PhysicalTypes } from '../protocol.ts';
 import { round, roundDown, tick } from './rounding.ts';
 
-const { cause, property } = typed<PhysicalTypes>();
+const { property } = typed<PhysicalTypes>();
 
 /** A value that a clock showed. `at` is in µs. */
 export interface Reading {
@@ -32,6 +36,15 @@ const lastBits = 0.00001;
 
 type ByProcess = { [node: NodeId]: Reading };
 type Options = Pick<PropertyContext<PhysicalTypes>, 'options'>;
+
+/** Where a clock shows its value. */
+type Display = 'output' | 'send' | 'status';
+
+/** A clock shows a wrong time in the second fact, given the first. */
+const wrongTime = (kind: Display, facts: readonly [Ref, Ref], expected: ExpectedValue): Evidence => ({
+  facts,
+  subject: { kind, path: ['time'], expected },
+});
 
 const readingOf = ({ node, at, value, ref }: Facts<PhysicalTypes>['output']) => ({ node, at, time: value.time, ref });
 
@@ -56,7 +69,7 @@ export const neverSetBack = property<{ readonly last: ByProcess; compared: boole
   isGuarantee: true,
   rule: 'A clock is never set back: a process’s readings never decrease.',
   source: 'Lamport 1978, IR1′ and IR2′(b): the maximum',
-  cause: [cause({ text: setBack })],
+  cause: [setBack],
   lecture: 'physical-clocks',
   kind: 'always',
   goal: 'a process reads its clock at two different times',
@@ -70,7 +83,7 @@ export const neverSetBack = property<{ readonly last: ByProcess; compared: boole
       if (shown.at > last.at) state.compared = true;
       if (shown.time >= last.time - lastBits) return state;
       const because = `The clock of ${shown.node} showed ${round(last.time)} and later shows ${round(shown.time)}.`;
-      return new Violation({ facts: [last.ref, shown.ref] }, because);
+      return new Violation(wrongTime('output', [last.ref, shown.ref], { atLeast: last.time }), because);
     },
   },
 });
@@ -89,7 +102,14 @@ function noteMost<S extends Running>(state: S, fact: Facts<PhysicalTypes>['deliv
   return state;
 }
 
-function wrongRate(state: Running, shown: Reading): Violation | undefined {
+const setTooFar = violationKind(
+  ({ last, set, shown }: { last: Reading; set: Reading; shown: Reading }) =>
+    `The clock of ${shown.node} showed ${round(last.time)}. ${round(millisBetween(last.at, shown.at))} ms ` +
+    `later, after a message with T_m + μ = ${round(set.time)}, it shows ${round(shown.time)}: it is set too far ` +
+    'forward.',
+);
+
+function wrongRate(state: Running, shown: Reading, kind: Display): Violation | undefined {
   const { node, at, time, ref } = shown;
   const last = state.last[node];
   const set = state.set[node];
@@ -98,20 +118,17 @@ function wrongRate(state: Running, shown: Reading): Violation | undefined {
   if (last === undefined) return undefined;
   const elapsed = millisBetween(last.at, at);
   if (set === undefined && elapsed > 0) state.compared = true;
-  const isFast = time > Math.max(runOn(state, last, at, 1), runOn(state, set ?? last, at, 1)) + tick;
-  if (!isFast && time >= runOn(state, last, at, -1) - tick) return undefined;
-  if (isFast && set !== undefined) {
-    const because =
-      `The clock of ${node} showed ${round(last.time)}. ${round(elapsed)} ms later, after a message with T_m + μ = ` +
-      `${round(set.time)}, it shows ${round(time)}: it is set too far forward.`;
-    return new Violation({ facts: [set.ref, ref] }, because);
-  }
+  const atLeast = runOn(state, last, at, -1) - tick;
+  const atMost = Math.max(runOn(state, last, at, 1), runOn(state, set ?? last, at, 1)) + tick;
+  if (atLeast <= time && time <= atMost) return undefined;
+  if (time > atMost && set !== undefined)
+    return new Violation(wrongTime(kind, [set.ref, ref], { atMost }), setTooFar({ last, set, shown }));
   const because =
     elapsed === 0
       ? `The clock of ${node} shows ${round(last.time)} and ${round(time)} at the same moment.`
       : `The clock of ${node} advances by ${round(time - last.time)} ms while ${round(elapsed)} ms pass` +
         `${set === undefined ? ' and no message arrives' : ''} (κ = ${optionsAt(state, node).kappa}).`;
-  return new Violation({ facts: [last.ref, ref] }, because);
+  return new Violation(wrongTime(kind, [last.ref, ref], { atLeast, atMost }), because);
 }
 
 export const clockRate = property<Running>({
@@ -123,22 +140,22 @@ export const clockRate = property<Running>({
     'T_m + μ and no further.',
   source: 'Lamport 1978, PC1, IR1′ and IR2′(b)',
   cause: [
+    causeOf(
+      setTooFar,
+      'A message must set C to the larger of C and T_m + `mu[from]`. Apply each correction only once.',
+    ),
+    setBack,
     {
-      saying: ['too far forward'],
-      text: 'A message must set C to the larger of C and T_m + `mu[from]`. Apply each correction only once.',
-    },
-    cause({ text: setBack }),
-    cause({
-      if: (run) => arrivalsBetween(run).length === 0,
+      if: (run: Run) => arrivalsBetween(run).length === 0,
       text: 'Between messages, C must advance exactly as `now()` does. Compute it from `now()` whenever it is needed.',
-    }),
+    },
   ],
   lecture: 'physical-clocks',
   kind: 'always',
   goal: 'a process reads its clock twice without receiving a message in between',
   exercised: ({ compared }) => compared,
   initial: running,
-  on: { deliver: noteMost, output: (state, fact) => wrongRate(state, readingOf(fact)) ?? state },
+  on: { deliver: noteMost, output: (state, fact) => wrongRate(state, readingOf(fact), 'output') ?? state },
 });
 
 interface Known extends Options {
@@ -151,26 +168,28 @@ function noteLeast<S extends Known>(state: S, fact: Facts<PhysicalTypes>['delive
   return state;
 }
 
-function tooEarly(state: Known, shown: Reading, verb: string): Violation | undefined {
+const verbs = { output: 'reads', send: 'sends T_m =', status: 'shows' } as const;
+
+function tooEarly(state: Known, shown: Reading, kind: Display): Violation | undefined {
   const { node, at, time, ref } = shown;
   const known = state.least[node] ?? shown;
   state.least[node] = shown;
   const least = runOn(state, known, at, -1);
   if (time >= least - tick) return undefined;
   const due = `its clock must show ${roundDown(least)} or more by now (IR2′)`;
-  const because = `${node} ${verb} ${round(time)}, although ${due}.`;
-  return new Violation({ facts: [known.ref, ref] }, because);
+  const because = `${node} ${verbs[kind]} ${round(time)}, although ${due}.`;
+  return new Violation(wrongTime(kind, [known.ref, ref], { atLeast: least - tick }), because);
 }
 
 const sentTooEarly = (state: Known, { node, at, message, ref }: Facts<PhysicalTypes>['send']) =>
-  tooEarly(state, { node, at, time: message.time, ref }, 'sends T_m =');
+  tooEarly(state, { node, at, time: message.time, ref }, 'send');
 
 export const timePassedOn = property<Known & { heard: boolean }>({
   id: 'time-passed-on',
   class: 'safety',
   rule: 'A message carries the value of C as T_m, and after it arrives the receiver’s C is at least T_m + μ.',
   source: 'Lamport 1978, IR2′',
-  cause: [cause({ text: twoClocks }), cause({ text: notSetForward }), cause({ text: setBack })],
+  cause: [twoClocks, notSetForward, setBack],
   lecture: 'physical-clocks',
   kind: 'always',
   goal: 'a message arrives',
@@ -182,7 +201,7 @@ export const timePassedOn = property<Known & { heard: boolean }>({
       return noteLeast(state, fact);
     },
     send: (state, fact) => sentTooEarly(state, fact) ?? state,
-    output: (state, fact) => tooEarly(state, readingOf(fact), 'reads') ?? state,
+    output: (state, fact) => tooEarly(state, readingOf(fact), 'output') ?? state,
   },
 });
 
@@ -192,7 +211,7 @@ export const statusShowsClock = property<Running & Known & { readonly status: { 
   rule: 'The status shows C: it agrees with the readings and the messages, and obeys the same rules.',
   source: 'handout, the interface',
   cause: [
-    cause({ text: twoClocks }),
+    twoClocks,
     'If the other rules of part D hold, C itself is right, but the status is not computed like a reading.',
   ],
   lecture: 'physical-clocks',
@@ -206,15 +225,17 @@ export const statusShowsClock = property<Running & Known & { readonly status: { 
       const status = state.status[node];
       if (last === undefined || status === undefined || Math.abs(last.time - status) <= tick) return state;
       const because = `${node} reads ${round(last.time)}, but its status still shows ${round(status)}.`;
-      return new Violation({ facts: [last.ref, ref] }, because);
+      const expected = { atLeast: last.time - tick, atMost: last.time + tick };
+      const subject = { kind: 'status', in: last.ref, path: ['time'], expected } as const;
+      return new Violation({ facts: [last.ref, ref], subject }, because);
     },
     deliver: (state, fact) => noteLeast(noteMost(state, fact), fact),
     send: (state, fact) => sentTooEarly(state, fact) ?? state,
-    output: (state, fact) => wrongRate(state, readingOf(fact)) ?? state,
+    output: (state, fact) => wrongRate(state, readingOf(fact), 'output') ?? state,
     status(state, { node, at, after: { time }, ref }) {
       const shown = { node, at, time, ref };
       state.status[node] = time;
-      return wrongRate(state, shown) ?? tooEarly(state, shown, 'shows') ?? state;
+      return wrongRate(state, shown, 'status') ?? tooEarly(state, shown, 'status') ?? state;
     },
   },
 });

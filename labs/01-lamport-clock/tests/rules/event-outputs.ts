@@ -1,11 +1,23 @@
 /** Parts A and C: how a process reports its events. */
-import { eventOf, type Facts, type NodeId, Overdue, type Ref, showName, typed, Violation } from '#course';
+import {
+  causeOf,
+  eventOf,
+  type Facts,
+  type NodeId,
+  Overdue,
+  type Ref,
+  type Subject,
+  showName,
+  typed,
+  Violation,
+  violationKind,
+} from '#course';
 import type { Vector } from '../../messages.ts';
 import { missingEvent, statusDiffers } from '../causes/stamps.ts';
 import type { LogicalTypes } from '../protocol.ts';
-import { describe, type NamedEvent, receiptOf, requested, type Stamp, show } from './events.ts';
+import { describe, type EventName, type NamedEvent, nameOf, receiptOf, requested, type Stamp, show } from './events.ts';
 
-const { cause, property } = typed<LogicalTypes>();
+const { property } = typed<LogicalTypes>();
 
 function receiversOf(nodes: readonly NodeId[], { node, request }: Facts<LogicalTypes>['request']): NodeId[] {
   if (request.type === 'broadcast') return nodes.filter((other) => other !== node);
@@ -24,17 +36,19 @@ function settle<S extends { readonly due: Due[] }>(state: S, { node, kind, id, t
   return state;
 }
 
+const sendsNothing = violationKind((it: Due) => `${describe(it)} sent nothing to ${it.to}.`);
+
 export const everyEventStamped = property<{ readonly nodes: readonly NodeId[]; readonly due: Due[] }>({
   id: 'every-event-stamped',
   class: 'liveness',
   rule: 'Every local, send and receive event is output with its stamp, and every send event sends its message.',
   source: 'Lamport 1978, the partial ordering',
   cause: [
-    {
-      saying: ['sent nothing to'],
-      text: 'A send must go to `request.to`, and a broadcast to all others, each with the id of the request.',
-    },
-    cause({ text: missingEvent }),
+    causeOf(
+      sendsNothing,
+      'A send must go to `request.to`, and a broadcast to all others, each with the id of the request.',
+    ),
+    missingEvent,
   ],
   lecture: 'happened-before',
   kind: 'eventually',
@@ -55,10 +69,17 @@ export const everyEventStamped = property<{ readonly nodes: readonly NodeId[]; r
   },
   missing({ due: [first] }) {
     if (first === undefined) return undefined;
-    const { node, id, to, ref } = first;
-    const because = `${describe(first)} ${to === undefined ? 'was never output' : `sent nothing to ${to}`}.`;
-    const duty = to === undefined ? `output the event ${showName(id)}` : `send ${showName(id)} to ${to}`;
-    return new Overdue({ nodes: [node], must: duty, since: ref }, because);
+    const { node, kind, id, to, ref: since } = first;
+    const nodes = [node];
+    if (to !== undefined) {
+      const absent = { kind: 'send', pattern: { id }, to: [to] } as const;
+      return new Overdue({ nodes, must: `send ${showName(id)} to ${to}`, absent, since }, sendsNothing(first));
+    }
+    const absent = { kind: 'output', pattern: { type: 'event', kind, id } } as const;
+    return new Overdue(
+      { nodes, must: `output the event ${showName(id)}`, absent, since },
+      `${describe(first)} was never output.`,
+    );
   },
 });
 
@@ -84,8 +105,30 @@ interface Accounts {
   /** By process: the stamp of its latest event … */
   readonly latest: { [node: NodeId]: Stamped };
   /** … and the clock in its latest status, saved here because an unchanged status produces no new fact. */
-  readonly clock: { [node: NodeId]: Stamp };
+  readonly clock: { [node: NodeId]: Stamped };
 }
+
+const sendsUnasked = violationKind(
+  ({ node, id, to }: { node: NodeId; id: string; to: NodeId }) =>
+    `${node} sends ${showName(id)} to ${to} without being asked to: every send is a separate event.`,
+);
+const reportsOtherEvent = violationKind(({ reported, actual }: { reported: EventName; actual?: EventName }) => {
+  const truth = actual
+    ? `what happened in this handler was ${describe(actual)}`
+    : 'no such event happened in this handler';
+  return `The output reports ${describe(reported)}, but ${truth}.`;
+});
+const reportsTwice = violationKind(
+  (event: EventName) => `${describe(event)} is a single event, but it is output a second time.`,
+);
+const hasTwoStamps = violationKind(
+  ({ event, stamps }: { event: EventName; stamps: readonly Stamp[] }) =>
+    `${describe(event)} is one event with two stamps: ${stamps.map(show).join(' and ')}.`,
+);
+const showsOtherClock = violationKind(
+  ({ node, clock, stamps }: { node: NodeId; clock: Stamp; stamps: readonly Stamp[] }) =>
+    `The status of ${node} shows ${show(clock)} between two events stamped ${stamps.map(show).join(' and ')}.`,
+);
 
 export const oneOutputPerEvent = property<Accounts>({
   id: 'one-output-per-event',
@@ -95,13 +138,11 @@ export const oneOutputPerEvent = property<Accounts>({
     'that sent it. The status shows the clock.',
   source: 'Lamport 1978, IR2(a); handout, the interface',
   cause: [
-    { saying: ['two stamps'], text: 'Advance the clock once for the event, before you build its messages and output.' },
-    cause({
-      saying: ['The status of'],
+    causeOf(hasTwoStamps, 'Advance the clock once for the event, before you build its messages and output.'),
+    causeOf(showsOtherClock, 'Between two events, the status does not show the value that the stamps come from.', {
       if: statusDiffers,
-      text: 'Between two events, the status does not show the value that the stamps come from.',
     }),
-    { saying: ['The output reports'], text: 'The output has the wrong kind or id, or comes from the wrong handler.' },
+    causeOf(reportsOtherEvent, 'The output has the wrong kind or id, or comes from the wrong handler.'),
   ],
   lecture: 'happened-before',
   kind: 'always',
@@ -115,31 +156,30 @@ export const oneOutputPerEvent = property<Accounts>({
       const { id, stamp } = message;
       const event = during(state, ref);
       const index = event?.id === id ? event.owed.indexOf(to) : -1;
-      if (event === undefined || index < 0) {
-        const name = showName(id);
-        const because = `${node} sends ${name} to ${to} without being asked to: every send is a separate event.`;
-        return new Violation({ facts: [event?.ref ?? ref, ref] }, because);
-      }
+      if (event === undefined || index < 0)
+        return new Violation({ facts: [event?.ref ?? ref, ref] }, sendsUnasked({ node, id, to }));
       event.owed.splice(index, 1);
-      return stamped(state, event, stamp, ref);
+      return stamped(state, event, { stamp, ref }, 'send');
     },
     output(state, { node, value: output, ref }) {
       if (output.type !== 'event') return state;
       const event = during(state, ref);
       if (event?.output === false && event.kind === output.kind && event.id === output.id) {
         event.output = true;
-        return clockBetween(state, event, { stamp: output.stamp, ref }) ?? stamped(state, event, output.stamp, ref);
+        const shown = { stamp: output.stamp, ref };
+        return clockBetween(state, event, shown) ?? stamped(state, event, shown, 'output');
       }
-      const said = `The output reports ${describe({ ...output, node })}`;
-      if (event === undefined)
-        return new Violation({ facts: [ref] }, `${said}, but no such event happened in this handler.`);
-      const because = event.output
-        ? `${describe(event)} is a single event, but it is output a second time.`
-        : `${said}, but what happened in this handler was ${describe(event)}.`;
-      return new Violation({ facts: [event.ref, ref] }, because);
+      const reported = { node, kind: output.kind, id: output.id };
+      if (event === undefined) return new Violation({ facts: [ref] }, reportsOtherEvent({ reported }));
+      if (event.output) return new Violation({ facts: [event.ref, ref] }, reportsTwice(nameOf(event)));
+      const field = event.kind === output.kind ? 'id' : 'kind';
+      return new Violation(
+        { facts: [event.ref, ref], subject: { kind: 'output', path: [field], expected: { is: event[field] } } },
+        reportsOtherEvent({ reported, actual: nameOf(event) }),
+      );
     },
-    status(state, { node, after }) {
-      state.clock[node] = after.time;
+    status(state, { node, after, ref }) {
+      state.clock[node] = { stamp: after.time, ref };
       return state;
     },
   },
@@ -154,11 +194,16 @@ function clockBetween(state: Accounts, event: NamedEvent, next: Stamped): Violat
   const clock = state.clock[event.node];
   state.latest[event.node] = next;
   if (last === undefined || clock === undefined) return undefined;
-  if (notAfter(last.stamp, clock) && notAfter(clock, next.stamp)) return undefined;
-  const because =
-    `The status of ${event.node} shows ${show(clock)} between two events stamped ${show(last.stamp)} and ` +
-    `${show(next.stamp)}.`;
-  return new Violation({ facts: [last.ref, next.ref] }, because);
+  if (notAfter(last.stamp, clock.stamp) && notAfter(clock.stamp, next.stamp)) return undefined;
+  // If the status shows the earlier stamp, the later stamp is at fault.
+  const subject: Subject =
+    String(clock.stamp) === String(last.stamp)
+      ? { kind: 'output', path: ['stamp'] }
+      : { kind: 'status', in: Math.max(last.ref, clock.ref), path: ['time'], expected: { is: last.stamp } };
+  return new Violation(
+    { facts: [last.ref, next.ref], subject },
+    showsOtherClock({ node: event.node, clock: clock.stamp, stamps: [last.stamp, next.stamp] }),
+  );
 }
 
 /** The event whose handler the fact belongs to. */
@@ -173,10 +218,17 @@ function begin(state: Accounts, event: NamedEvent, owed: NodeId[]): Accounts {
 }
 
 /** One event has one stamp, on the output and on every message. */
-function stamped(state: Accounts, event: OpenEvent, stamp: Stamp, ref: Ref): Accounts | Violation {
+function stamped(
+  state: Accounts,
+  event: OpenEvent,
+  { stamp, ref }: Stamped,
+  kind: 'send' | 'output',
+): Accounts | Violation {
   event.stamped ??= { stamp, ref };
   const first = event.stamped;
   if (String(first.stamp) === String(stamp)) return state;
-  const because = `${describe(event)} is one event with two stamps: ${show(first.stamp)} and ${show(stamp)}.`;
-  return new Violation({ facts: [first.ref, ref] }, because);
+  return new Violation(
+    { facts: [first.ref, ref], subject: { kind, path: ['stamp'], expected: { is: first.stamp } } },
+    hasTwoStamps({ event: nameOf(event), stamps: [first.stamp, stamp] }),
+  );
 }

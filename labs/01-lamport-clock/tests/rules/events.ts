@@ -50,11 +50,15 @@ export interface NamedEvent {
   readonly ref: Ref;
 }
 
+export type EventName = Omit<NamedEvent, 'ref'>;
+
+/** Without the bookkeeping that a rule has added to it. */
+export const nameOf = ({ node, kind, id }: EventName): EventName => ({ node, kind, id });
+
 const words = { local: 'local event', send: 'sending of', receive: 'receipt of' } as const;
 
 /** "p2's receipt of m1". Call this only to report a violation, because a run has hundreds of events. */
-export const describe = ({ node, kind, id }: Omit<NamedEvent, 'ref'>): string =>
-  `${node}'s ${words[kind]} ${showName(id)}`;
+export const describe = ({ node, kind, id }: EventName): string => `${node}'s ${words[kind]} ${showName(id)}`;
 
 export type Stamp = number | Vector;
 

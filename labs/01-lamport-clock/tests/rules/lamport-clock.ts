@@ -1,14 +1,25 @@
 /** Part A: the rules for the outputs and messages of logical clocks. */
-import { type NodeId, type PropertyTest, type Rule, typed, Violation } from '#course';
+import {
+  causeOf,
+  type NodeId,
+  type PropertyTest,
+  type Ref,
+  type Subject,
+  typed,
+  Violation,
+  violationKind,
+} from '#course';
 import type { Stamped } from '../../messages.ts';
 import { smallStamp } from '../causes/stamps.ts';
 import type { ClockTypes } from '../protocol.ts';
 import { describe, type NamedEvent } from './events.ts';
 
-const { cause, property } = typed<ClockTypes>();
+const { property } = typed<ClockTypes>();
 
 interface Latest extends NamedEvent {
   readonly time: number;
+  /** The message that brought the news of this event, if its stamp was less than `time`. */
+  readonly carrier?: { readonly stamp: number; readonly ref: Ref };
 }
 
 interface ClockState {
@@ -20,6 +31,11 @@ interface ClockState {
   pulled: boolean;
 }
 
+const stampedTooLow = violationKind(
+  ({ before, event }: { before: Latest; event: Latest }) =>
+    `${describe(before)}, stamped ${before.time}, happened before ${describe(event)}, stamped ${event.time}.`,
+);
+
 /** It is enough to compare each stamp with the largest one among the events that happened before. */
 export const clockCondition = property<ClockState>({
   id: 'clock-condition',
@@ -27,16 +43,18 @@ export const clockCondition = property<ClockState>({
   isGuarantee: true,
   rule: 'If a happened before b, then C(a) < C(b).',
   source: 'Lamport 1978, Clock Condition: C1 and C2 by IR1 and IR2',
-  cause: [cause({ text: smallStamp })],
+  cause: [smallStamp],
   lecture: 'the-clock-condition',
   kind: 'always',
   goal: 'a message arrives at a process whose clock is not ahead of it',
   exercised: ({ pulled }) => pulled,
   initial: () => ({ past: {}, sendings: {}, pulled: false }),
   on: {
-    deliver(state, { node, from, message }) {
+    deliver(state, { node, from, message, sent }) {
       const sending = state.sendings[sendingOf(from, message)];
-      if (sending !== undefined && sending.time >= (state.past[node]?.time ?? 0)) state.past[node] = sending;
+      if (sending === undefined || sending.time < (state.past[node]?.time ?? 0)) return state;
+      const { stamp } = message;
+      state.past[node] = stamp < sending.time ? { ...sending, carrier: { stamp, ref: sent } } : sending;
       return state;
     },
     send(state, { node, message }) {
@@ -49,11 +67,13 @@ export const clockCondition = property<ClockState>({
       const before = state.past[node];
       const event = { time: stamp, node, kind, id, ref };
       if (before !== undefined && stamp <= before.time) {
-        const earlier = `${describe(before)}, stamped ${before.time}`;
-        return new Violation(
-          { facts: [before.ref, ref] },
-          `${earlier}, happened before ${describe(event)}, stamped ${stamp}.`,
-        );
+        // A receiver that advances past the message's stamp is not to blame.
+        const { carrier } = before;
+        const subject: Subject =
+          carrier !== undefined && stamp > carrier.stamp
+            ? { kind: 'send', in: carrier.ref, path: ['stamp'], expected: { atLeast: before.time } }
+            : { kind: 'output', path: ['stamp'], expected: { above: before.time } };
+        return new Violation({ facts: [before.ref, ref], subject }, stampedTooLow({ before, event }));
       }
       if (before !== undefined && before.node !== node) state.pulled = true;
       state.past[node] = event;
@@ -70,23 +90,15 @@ const sendingOf = (node: NodeId, { id }: { readonly id: string }): string => `${
 /** A property test without its id, title and cases. */
 export type PropertyTestOf = Pick<PropertyTest, 'part' | 'ownRule' | 'call' | 'check'>;
 
-/** Tests before(a, b, nodes). `expected` gives the correct answer and the reason for it. */
-const beforeTest = (
-  ownRule: Rule,
-  expected: (a: Stamped, b: Stamped, nodes: readonly NodeId[]) => readonly [answer: boolean, why: string],
-): PropertyTestOf => ({
-  part: 'A',
-  ownRule,
-  call: { file: 'lamport-clock.ts', export: 'before' },
-  check(args, answer) {
-    const [correct, why] = expected(...(args as unknown as [Stamped, Stamped, NodeId[]])); // the test's cases
-    return answer === correct ? undefined : `${why}. It must return ${correct}.`;
-  },
-});
+const call = { file: 'lamport-clock.ts', export: 'before' };
+/** The tests' cases have this shape. */
+const argumentsOf = (args: unknown) => args as [a: Stamped, b: Stamped, nodes: NodeId[]];
 
 /** For any two events with different times. */
-export const totalOrder = beforeTest(
-  {
+export const totalOrder: PropertyTestOf = {
+  part: 'A',
+  call,
+  ownRule: {
     id: 'total-order',
     class: 'safety',
     isGuarantee: true,
@@ -95,12 +107,21 @@ export const totalOrder = beforeTest(
     cause: 'The processes matter only if the times are equal. If you compare times as strings, "10" < "9".',
     lecture: 'total-order',
   },
-  (a, b) => [a.time < b.time, `the times ${a.time} and ${b.time} differ, so they determine the result`],
-);
+  check(args, answer) {
+    const [a, b] = argumentsOf(args);
+    const isFirst = a.time < b.time;
+    if (answer === isFirst) return undefined;
+    return `the times ${a.time} and ${b.time} differ, so they determine the result. It must return ${isFirst}.`;
+  },
+};
+
+const precedesItself = violationKind((_: Stamped) => 'no event comes before itself. It must return false.');
 
 /** For ties. Any order that all processes share would be safe, and part B shows whether they share one. */
-export const tiesByNodes = beforeTest(
-  {
+export const tiesByNodes: PropertyTestOf = {
+  part: 'A',
+  call,
+  ownRule: {
     id: 'ties-by-nodes',
     class: 'convention',
     rule:
@@ -108,16 +129,19 @@ export const tiesByNodes = beforeTest(
       'No event comes before itself.',
     source: 'Lamport 1978, the total ordering ⇒; handout, the model',
     cause: [
-      { saying: ['before itself'], text: 'Check whether a comparison uses <= where it needs <.' },
+      causeOf(precedesItself, 'Check whether a comparison uses <= where it needs <.'),
       'Every process must break ties in the same way, by position in `nodes`. ' +
         'If you compare ids as strings, "n10" < "n2".',
     ],
     lecture: 'total-order',
   },
-  (a, b, nodes) => {
-    if (a.process === b.process) return [false, 'no event comes before itself'];
+  check(args, answer) {
+    const [a, b, nodes] = argumentsOf(args);
     const isFirst = nodes.indexOf(a.process) < nodes.indexOf(b.process);
+    if (answer === isFirst) return undefined;
+    if (a.process === b.process) return precedesItself(a);
     const first = isFirst ? a.process : b.process;
-    return [isFirst, `the times are equal, so the order of nodes breaks the tie, and ${first} comes first`];
+    const why = `the times are equal, so the order of nodes breaks the tie, and ${first} comes first`;
+    return `${why}. It must return ${isFirst}.`;
   },
-);
+};

@@ -1,12 +1,22 @@
 /** Part B: what a process reveals about itself, through the times in its messages and through its status. */
-import { type NodeId, own, type Ref, typed, Violation } from '#course';
-import type { MutexStatus } from '../../messages.ts';
+import {
+  causeOf,
+  type Description,
+  type NodeId,
+  own,
+  type Ref,
+  type Subject,
+  typed,
+  Violation,
+  violationKind,
+} from '#course';
+import type { MutexStatus, Stamped } from '../../messages.ts';
 import { clockBehind } from '../causes/mutual-exclusion.ts';
 import type { MutexTypes } from '../protocol.ts';
 import { grantOrder, messagesPerEntry } from './grant-order.ts';
 import { gc1OneHolder, gc2RequestOrder, gc3EveryRequestGranted } from './mutual-exclusion.ts';
 
-const { cause, property } = typed<MutexTypes>();
+const { property } = typed<MutexTypes>();
 
 /** What a process must know, given its requests and the messages that it has sent and received. */
 interface Known {
@@ -25,6 +35,7 @@ interface Known {
   ref: Ref;
   /** The latest status. It is saved here because an unchanged status produces no new fact. */
   shown: MutexStatus | null;
+  shownIn: Ref;
 }
 
 interface Accounts {
@@ -42,7 +53,32 @@ const nothingYet = (): Known => ({
   said: 0,
   ref: 0,
   shown: null,
+  shownIn: 0,
 });
+
+const sendsOldTime = violationKind(
+  ({ node, time, least }: { node: NodeId; time: number; least: number }) =>
+    `${node} sends a message with time ${time}, although its clock must show ${least} or more by now.`,
+);
+const showsWrongHolding = violationKind(({ node, holding }: { node: NodeId; holding: boolean }) => {
+  const truth = holding ? 'it was not granted the resource, or has released it' : 'it was granted the resource';
+  return `The status of ${node} shows holding: ${holding}, but ${truth}.`;
+});
+const showsOldTime = violationKind(
+  ({ node, time, least }: { node: NodeId; time: number; least: number }) =>
+    `The status of ${node} shows time: ${time}, but it has sent or received a message with time ${least}.`,
+);
+const showsWrongRequest = violationKind(
+  ({ node, requested, sent }: { node: NodeId; requested: number | null; sent: number | null }) => {
+    const truth = sent === null ? 'it has no request' : `its request was sent with T_m = ${sent}`;
+    return `The status of ${node} shows requested: ${requested}, but ${truth}.`;
+  },
+);
+const showsStaleRequest = violationKind(
+  ({ node, stale }: { node: NodeId; stale: Stamped }) =>
+    `The status of ${node} shows a request from ${stale.process} with T_m = ${stale.time}, but there is no such ` +
+    'request, or it was released.',
+);
 
 export const clockAndStatus = property<Accounts>({
   id: 'clock-and-status',
@@ -53,27 +89,25 @@ export const clockAndStatus = property<Accounts>({
     'requests that have not been released.',
   source: 'Lamport 1978, IR1 and IR2; handout, part B',
   cause: [
-    cause({ saying: ['sends a message with time'], text: clockBehind }),
-    {
-      saying: ['holding: '],
-      text:
-        'Check the `status` getter. Its `holding` must be true from the `granted` output until the `release` ' +
+    causeOf(sendsOldTime, clockBehind),
+    causeOf(
+      showsWrongHolding,
+      'Check the `status` getter. Its `holding` must be true from the `granted` output until the `release` ' +
         'request, and false otherwise.',
-    },
-    {
-      saying: ['requested: '],
-      text:
-        'Check the `status` getter. Its `requested` must be the T_m that was sent until the `release` request, and ' +
+    ),
+    causeOf(
+      showsWrongRequest,
+      'Check the `status` getter. Its `requested` must be the T_m that was sent until the `release` request, and ' +
         'then null.',
-    },
-    {
-      saying: ['it has sent or received'],
-      text: 'Every message, of any type, must advance the clock to at least its time, and the status shows that clock.',
-    },
-    {
-      saying: ['there is no such request'],
-      text: 'A request must be queued with its sender and its T_m, and must leave every queue when it is released.',
-    },
+    ),
+    causeOf(
+      showsOldTime,
+      'Every message, of any type, must advance the clock to at least its time, and the status shows that clock.',
+    ),
+    causeOf(
+      showsStaleRequest,
+      'A request must be queued with its sender and its T_m, and must leave every queue when it is released.',
+    ),
   ],
   lecture: 'mutual-exclusion',
   kind: 'always',
@@ -111,10 +145,9 @@ export const clockAndStatus = property<Accounts>({
       known.said = time;
       if (isFirstRequest) known.requested = time;
       if (time >= latest) return state;
-      const least = `its clock must show ${latest} or more by now`;
       return new Violation(
-        { facts: [known.ref, ref] },
-        `${node} sends a message with time ${time}, although ${least}.`,
+        { facts: [known.ref, ref], subject: { kind: 'send', path: ['time'], expected: { atLeast: latest } } },
+        sendsOldTime({ node, time, least: latest }),
       );
     },
     output(state, { node }) {
@@ -122,7 +155,7 @@ export const clockAndStatus = property<Accounts>({
       return state;
     },
     status(state, { node, after, ref }) {
-      Object.assign(state.known[node] ?? {}, { shown: after });
+      Object.assign(state.known[node] ?? {}, { shown: after, shownIn: ref });
       return wrongStatus(state, node, ref) ?? state;
     },
   },
@@ -133,29 +166,24 @@ function wrongStatus(state: Accounts, node: NodeId, ref: Ref): Violation | undef
   const known = state.known[node];
   if (known === undefined || known.shown === null) return undefined;
   const { time, requested, holding, queue } = known.shown;
-  const wrong = (field: string, why: string) =>
-    new Violation({ facts: [known.ref, ref] }, `The status of ${node} shows ${field}, but ${why}.`);
+  const wrong = (field: Pick<Subject, 'path' | 'expected'>, description: Description) => {
+    const subject = { kind: 'status', in: Math.max(known.ref, known.shownIn), ...field } as const;
+    return new Violation({ facts: [known.ref, ref], subject }, description);
+  };
   if (holding !== known.holding)
-    return wrong(
-      `holding: ${holding}`,
-      holding ? 'it was not granted the resource, or has released it' : 'it was granted the resource',
-    );
+    return wrong({ path: ['holding'], expected: { is: known.holding } }, showsWrongHolding({ node, holding }));
   const least = Math.max(known.heard, known.said);
-  if (time < least) return wrong(`time: ${time}`, `it has sent or received a message with time ${least}`);
+  if (time < least) return wrong({ path: ['time'], expected: { atLeast: least } }, showsOldTime({ node, time, least }));
   const waits = known.asked && known.requested === null;
   if (state.nodes.length === 1 || waits) return undefined; // no message has shown a T_m
   if (requested !== known.requested)
     return wrong(
-      `requested: ${requested}`,
-      known.requested === null ? 'it has no request' : `its request was sent with T_m = ${known.requested}`,
+      { path: ['requested'], expected: { is: known.requested } },
+      showsWrongRequest({ node, requested, sent: known.requested }),
     );
   // The queue may omit requests: Ricart and Agrawala's algorithm remembers only those that it has not answered.
   const stale = queue.find((it) => it.time !== (it.process === node ? requested : own(known.queue, it.process)));
-  if (stale !== undefined)
-    return wrong(
-      `a request from ${stale.process} with T_m = ${stale.time}`,
-      'there is no such request, or it was released',
-    );
+  if (stale !== undefined) return wrong({ path: ['queue', queue.indexOf(stale)] }, showsStaleRequest({ node, stale }));
   if (requested !== null && !state.compared) state.compared = Object.keys(known.queue).length > 0;
   return undefined;
 }

@@ -21,7 +21,7 @@ import { diameterOf } from '../worlds/graphs.ts';
 import { clockRate, neverSetBack, type Reading, statusShowsClock, timePassedOn } from './clock-values.ts';
 import { round, tick } from './rounding.ts';
 
-const { cause, property } = typed<PhysicalTypes>();
+const { property } = typed<PhysicalTypes>();
 
 /** The parameters of a graph. Times are in ms. */
 export interface Network {
@@ -88,7 +88,12 @@ export const pc2SkewBound = property<Skew>({
       if (far === undefined) return state;
       const both = `${far.node} reads ${round(far.time)} and ${node} ${round(time)}`;
       const apart = `${round(Math.abs(far.time - time))} ms apart, but the bound is ${round(state.bound)} ms`;
-      return new Violation({ facts: [far.ref, ref] }, `At t = ${toMillis(at)} ms ${both}: ${apart}.`);
+      const expected = { above: far.time - state.bound, below: far.time + state.bound };
+      const subject = { kind: 'output', path: ['time'], expected } as const;
+      return new Violation(
+        { facts: [far.ref, ref], subject, nodes: [far.node, node] },
+        `At t = ${toMillis(at)} ms ${both}: ${apart}.`,
+      );
     },
   },
 });
@@ -110,7 +115,8 @@ function silent({ options, sent }: Sent, node: NodeId, to: NodeId, at: Micros, r
         `the first message on every arc is due within τ = ${tau} ms.`
       : `${node} sends nothing to ${to} for ${millisBetween(last.at, at)} ms: ` +
         `a message must be sent on every arc at least once every τ = ${tau} ms.`;
-  return new Violation({ facts: [last?.ref ?? ref, ref] }, because);
+  const absent = { kind: 'send', pattern: { type: 'sync' }, to: [to] } as const;
+  return new Violation({ facts: [last?.ref ?? ref, ref], absent, due: [last?.ref ?? 0, ref] }, because);
 }
 
 export const sentEveryTau = property<Sent>({
@@ -118,7 +124,7 @@ export const sentEveryTau = property<Sent>({
   class: 'safety',
   rule: 'A message is sent on every out-arc at least once every τ of real time.',
   source: 'Lamport 1978, the assumptions of the Theorem',
-  cause: [cause({ text: lateRound })],
+  cause: [lateRound],
   lecture: 'physical-clocks',
   kind: 'always',
   goal: 'a second message is sent on an arc',
@@ -148,14 +154,22 @@ interface Read {
 }
 
 const unanswered = ({ node, id, ref }: Read, because: string) =>
-  new Overdue({ nodes: [node], must: `answer ${showName(id)}`, since: ref }, because);
+  new Overdue(
+    {
+      nodes: [node],
+      must: `answer ${showName(id)}`,
+      absent: { kind: 'output', pattern: { type: 'reading', id } },
+      since: ref,
+    },
+    because,
+  );
 
 export const everyReadAnswered = property<{ readonly tau: number; open: readonly Read[] }>({
   id: 'every-read-answered',
   class: 'liveness',
   rule: 'Every read request is answered with a reading, within τ at the latest.',
   source: 'handout, the interface',
-  cause: [cause({ text: noReading })],
+  cause: [noReading],
   lecture: 'physical-clocks',
   kind: 'eventually',
   initial: ({ options }) => ({ tau: networkOf(options).tau, open: [] }),

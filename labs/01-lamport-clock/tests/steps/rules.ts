@@ -1,16 +1,21 @@
 /** What the steps' checks look for that a script cannot say, because it relates several moments of a run. */
-import { entry, type NodeId, ofLesson, type Ref, typed, Violation } from '#course';
+import { entry, type NodeId, ofLesson, type Ref, type Subject, typed, Violation } from '#course';
 import type { LogicalTypes, MutexTypes } from '../protocol.ts';
 
 /** By the id of a send: the stamp, as JSON, of its message or of its output, whichever came first. */
 type Stamps = { [id: string]: { readonly stamp: string; readonly ref: Ref } };
 
-function withStamp(stamps: Stamps, event: { id: string; stamp: unknown }, ref: Ref): Stamps | Violation {
+function withStamp(
+  stamps: Stamps,
+  event: { id: string; stamp: unknown },
+  ref: Ref,
+  field: Subject,
+): Stamps | Violation {
   const stamp = JSON.stringify(event.stamp);
   const first = entry(stamps, event.id, { stamp, ref });
   if (first.stamp === stamp) return stamps;
   return new Violation(
-    { facts: [first.ref, ref] },
+    { facts: [first.ref, ref], subject: { ...field, expected: { is: JSON.parse(first.stamp) } } },
     `The send of ${event.id} has two stamps: ${first.stamp} and ${stamp}.`,
   );
 }
@@ -23,9 +28,11 @@ export const oneStamp = typed<LogicalTypes>().property<Stamps>({
   exercised: (stamps) => Object.keys(stamps).length > 0,
   initial: () => ({}),
   on: {
-    send: (stamps, { message, ref }) => withStamp(stamps, message, ref),
+    send: (stamps, { message, ref }) => withStamp(stamps, message, ref, { kind: 'send', path: ['stamp'] }),
     output: (stamps, { value, ref }) =>
-      value.type === 'event' && value.kind === 'send' ? withStamp(stamps, value, ref) : stamps,
+      value.type === 'event' && value.kind === 'send'
+        ? withStamp(stamps, value, ref, { kind: 'output', path: ['stamp'] })
+        : stamps,
   },
 });
 
@@ -41,7 +48,9 @@ export const oneRequestTime = property<Stamps>({
   initial: () => ({}),
   on: {
     send: (stamps, { message, ref }) =>
-      message.type === 'request' ? withStamp(stamps, { id: 'the request', stamp: message.time }, ref) : stamps,
+      message.type === 'request'
+        ? withStamp(stamps, { id: 'the request', stamp: message.time }, ref, { kind: 'send', path: ['time'] })
+        : stamps,
   },
 });
 
@@ -62,7 +71,8 @@ export const acknowledgesLater = property<Received>({
       const last = received[node];
       if (message.type !== 'acknowledge' || last === undefined || message.time > last.time) return received;
       const because = `${node} received time ${last.time}, so it should answer with a later one, not ${message.time}.`;
-      return new Violation({ facts: [last.ref, ref] }, because);
+      const subject = { kind: 'send', path: ['time'], expected: { above: last.time } } as const;
+      return new Violation({ facts: [last.ref, ref], subject }, because);
     },
   },
 });
@@ -81,7 +91,10 @@ export const queuesAsSent = property<{ [process: NodeId]: number }>({
       const wrong = after.queue.find(({ process, time }) => sent[process] !== time);
       if (wrong === undefined) return sent;
       const because = `${node} queued a request with time ${wrong.time}, which ${wrong.process} never sent.`;
-      return new Violation({ facts: [ref] }, because);
+      const is = sent[wrong.process];
+      const path = ['queue', after.queue.indexOf(wrong)];
+      const field = is === undefined ? { path } : { path: [...path, 'time'], expected: { is } };
+      return new Violation({ facts: [ref], subject: { kind: 'status', ...field } }, because);
     },
   },
 });
@@ -98,7 +111,7 @@ export const advancesClock = property<boolean>({
       if (before === null || (message === null && sends.length === 0)) return hasHappened;
       if (after.time > before.time) return true;
       return new Violation(
-        { facts: [ref] },
+        { facts: [ref], subject: { kind: 'status', path: ['time'], expected: { above: before.time } } },
         `This is an event, so ${node}'s clock should advance beyond ${before.time}.`,
       );
     },

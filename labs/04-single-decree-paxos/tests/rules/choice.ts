@@ -202,7 +202,8 @@ const contradictsChoice = violationKind(
 );
 const claimsTooSoon = violationKind((it: Claim & { acceptances: { n: number; by: NodeId[] }[]; majority: number }) => {
   const how = it.acceptances.map(({ n, by }) => `with number ${n} (by ${by.join(', ')})`).join(' and ') || 'by nobody';
-  return `${says(it)}, but it was accepted ${how}. To be chosen, it needs ${it.majority} acceptors with the same number.`;
+  const needs = `To be chosen, it needs ${it.majority} acceptors with the same number`;
+  return `${says(it)}, but it was accepted ${how}. ${needs}.`;
 });
 
 function unchosen(state: Learning, ref: Ref, claim: Claim): Violation | undefined {

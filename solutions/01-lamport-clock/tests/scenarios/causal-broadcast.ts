@@ -1,6 +1,6 @@
 /** Hand-written schedules for causal broadcast. */
 
-import { type Test, times, typed, unscored } from '#course';
+import { type Test, times, typed, unscored, violationKind } from '#course';
 import * as clocks from '#lab/01-lamport-clock';
 
 const { broadcast, broadcastAndReach, calm, local, named, partC, PATIENCE, send, unhurried } = clocks;
@@ -16,6 +16,13 @@ const nothingYet = never(
 
 /** When p1 broadcasts b1 to b4, in ms. b2 overtakes b1, and b4 overtakes b3. */
 const twoPairs = [1, 1.1, 30, 30.1];
+
+/** The picture has room for only a few of the broadcasts, and must show these two. */
+const waitsForQuiet = violationKind(
+  ({ prompt, late }: { prompt: string; late: string }) =>
+    `p2 delivered ${prompt} promptly on a quiet network. In the 85 ms after that, p1 was asked to broadcast ${late}, ` +
+    'but p2 did not deliver it.',
+);
 
 /**
  * A process that waits for messages to stop arriving may wait forever. No run can tell that from a long but fixed
@@ -46,12 +53,7 @@ const neverQuiet = partC.scenario({
   },
   script: [
     assume(output('p2', { type: 'deliver', id: 'b2' }), 25, 'p2 was slow to deliver b2 even on a quiet network.'),
-    expect(
-      output('p2', { type: 'deliver', id: 'b4' }),
-      85,
-      'p2 delivered b2 promptly on a quiet network. In the 85 ms after that, p1 was asked to broadcast b4, but p2 ' +
-        'did not deliver it.',
-    ),
+    expect(output('p2', { type: 'deliver', id: 'b4' }), 85, waitsForQuiet({ prompt: 'b2', late: 'b4' })),
   ],
 });
 

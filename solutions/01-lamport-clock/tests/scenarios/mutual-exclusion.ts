@@ -3,7 +3,7 @@
  * never happens. In the middle of a script such a grant is assumed, and at the end another rule reports it.
  */
 
-import { script, type Test, typed } from '#course';
+import { type NodeId, script, type Test, typed, violationKind } from '#course';
 import * as clocks from '#lab/01-lamport-clock';
 
 const { calm, calmFifo, named, partB, releaseOf, requestOf } = clocks;
@@ -20,6 +20,18 @@ const releasing = typed<clocks.MutexTypes>().workload<null>({
   }),
 });
 
+/** The picture has room for only a few of these scenarios' processes, and must show the silent one. */
+const entersUnheard = violationKind(
+  ({ node, silent }: { node: NodeId; silent: NodeId }) =>
+    `${node} was granted the resource although it had received nothing from ${silent}, so an earlier request from ` +
+    `${silent} could still have been in flight (rule 5, ii).`,
+);
+const grantedInSilence = violationKind(
+  ({ silent }: { silent: NodeId }) =>
+    `The resource was granted while ${silent} was silent, so an earlier request from ${silent} could still ` +
+    'have been in flight (rule 5, ii).',
+);
+
 export const mutexScenarios: readonly Test[] = [
   /**
    * Neither process has heard from the other when it makes its request, so p1 comes first even though p3 is already
@@ -34,12 +46,7 @@ export const mutexScenarios: readonly Test[] = [
     script: [
       hold({ from: 'p1', to: 'p3' }),
       assume(delivered({ from: 'p3', to: 'p5', type: 'request' }), 100, "p3's request never reached p5."),
-      never(
-        output('p3'),
-        300,
-        'p3 was granted the resource although it had received nothing from p1, so an earlier request from p1 could ' +
-          'still have been in flight (rule 5, ii).',
-      ),
+      never(output('p3'), 300, entersUnheard({ node: 'p3', silent: 'p1' })),
       heal('late'),
     ],
   }),
@@ -98,12 +105,7 @@ export const mutexScenarios: readonly Test[] = [
         100,
         `${first}'s request never reached ${second}.`,
       ),
-      never(
-        { kind: 'output' },
-        1000,
-        `The resource was granted while ${silent} was silent, so an earlier request from ${silent} could still ` +
-          'have been in flight (rule 5, ii).',
-      ),
+      never({ kind: 'output' }, 1000, grantedInSilence({ silent })),
       resume(silent),
       wait(100),
     ]),

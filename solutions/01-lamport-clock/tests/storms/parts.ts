@@ -1,6 +1,6 @@
 /**
- * Lab 01, the random schedules of each part. The sizes are chosen to give the median run 200 deliveries or slightly more, which keeps
- * hundreds of seeds of each storm cheap.
+ * Lab 01, the random schedules of each part. The sizes are chosen to give the median run 200 deliveries or slightly
+ * more, which keeps hundreds of seeds of each storm cheap.
  */
 
 import {

@@ -3,13 +3,14 @@
  * the outcome of an attempt rather than for a particular number.
  */
 
-import { filters, type NodeId, type Script, script, type Test, typed, unscored } from '#course';
+import { filters, type NodeId, type Script, type Test, typed, unscored } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 
 type ProposerStatus = paxos.ProposerStatus;
 const { calm, DELTA, eventually, persuades, prepare, prepares, propose, says } = paxos;
 const { scenario } = paxos.partB;
-const { ask, assume, crash, expect, heal, hold, may, reboot, release, restart, sends, wait } = script;
+const { ask, assume, crash, expect, heal, hold, may, reboot, release, restart, sends, status, wait } =
+  typed<paxos.PaxosTypes<'proposer'>>().script;
 
 /** The acceptor has accepted this proposal from s1. */
 const hasAccepted = (acceptor: NodeId, n: number, value: string): Script => [
@@ -54,7 +55,7 @@ const twoReports = (id: string, first: NodeId, second: NodeId, wanted = 'z') =>
 const secondNumber = [ask('p2', propose('z')), may(prepares('p2'), 5 * DELTA)];
 
 const shows = (phase: ProposerStatus['phase'], proposer = 'p1') =>
-  typed<paxos.PaxosTypes<'proposer'>>().script.status(proposer, (now) => now.phase === phase && now.n > 0);
+  status(proposer, (now) => now.phase === phase && now.n > 0);
 
 export const oneAfterAnother = scenario({
   id: 'lone-proposer',
