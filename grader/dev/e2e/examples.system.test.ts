@@ -95,15 +95,16 @@ test('the code in the reference compiles and runs in a new lab', { timeout: 600_
 test('the tutorial makes a lab that compiles and passes the check', { timeout: 600_000 }, async () => {
   const root = courseWithoutChapters();
   const tutorial = readFileSync(join(kitRoot, 'grader/docs/writing-a-lab.md'), 'utf8');
-  const commands = examplesIn('grader/docs/writing-a-lab.md', 'sh').map((it) => it.trim().replace('npx lockstep ', ''));
-  const [create = '', gradeSolution = '', check = '', gradeVariant = '', ...untested] = commands;
-  expect(untested).toEqual([]);
+  const shellBlocks = examplesIn('grader/docs/writing-a-lab.md', 'sh');
+  const commands = shellBlocks.flatMap((it) => it.trim().split('\n')).map((it) => it.replace('npx lockstep ', ''));
+  const [create = '', gradeSolution = '', compile, check = '', gradeVariant = '', ...untested] = commands;
+  expect([compile, ...untested]).toEqual(['npx tsc']);
   expect(await lockstepIn(root, create)).toMatch(succeeds);
   for (const top of ['labs', 'solutions']) rmSync(join(root, top, '20-stop-and-wait/election.ts'));
 
   // Each file follows its path and a colon.
   const blocks = [...tutorial.matchAll(/`((?:labs|solutions)\/\S+)`:\n\n```\w+\n(.*?)^```$/gms)];
-  expect(blocks.length + commands.length).toBe(tutorial.match(/^```\w/gm)?.length);
+  expect(blocks.length + shellBlocks.length).toBe(tutorial.match(/^```\w/gm)?.length);
   writeFiles(root, new Map(blocks.map(([, path = '', text = '']) => [path, text])));
   expect(typeCheck(root)).toMatchObject({ status: 0, stdout: '' });
   expect(await lockstepIn(root, gradeSolution)).toMatch(succeeds);

@@ -42,12 +42,4 @@ describe.each(readdirSync(join(courseRoot, 'labs')).filter((it) => /^\d/.test(it
     );
     expect(unconditional).toEqual([]);
   });
-
-  test('conditions name only types that the lab has', () => {
-    const schemas = JSON.stringify([...new Set(tests.map((it) => 'protocol' in it && it.protocol))]);
-    const types = causes
-      .flatMap(({ when = [], unless = [] }) => [...when, ...unless])
-      .flatMap((it) => /^(?:request|message|second|duplicate) (.*)/.exec(it)?.[1] ?? []);
-    expect(types.filter((type) => !schemas.includes(`"const":"${type}"`))).toEqual([]);
-  });
 });

@@ -64,7 +64,9 @@ export interface RanHandler<T extends ProtocolTypes = JsonTypes> {
   /** The node's status. At a restart, `before` is its last one before the crash. */
   readonly before: T['status'] | null;
   readonly after: T['status'] | null;
-  /** A crash kept some of its effects from happening. */
+  /**
+   * A crash kept some of its effects from happening. One that lost none still has `event.cut`, and reports no status.
+   */
   readonly isCutShort: boolean;
   /** For everything else, such as cancelled timers and the order of the effects. */
   readonly event: HandlerEvent;

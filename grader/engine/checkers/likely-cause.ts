@@ -16,16 +16,21 @@ import type { FailingRun } from './failing-run.ts';
  * - `second T`: at least two messages of that type are sent.
  * - `duplicate T`: a node receives the same such message twice, whether the network or the sender repeated it.
  */
-export type Circumstance =
-  | 'crash'
-  | 'restart'
-  | 'pause'
-  | 'partition'
-  | 'loss'
-  | 'reordering'
-  | 'clock drift'
-  | 'disk fault'
-  | `${'request' | 'message' | 'second' | 'duplicate'} ${string}`;
+export type Circumstance = (typeof faultCircumstances)[number] | `${(typeof typedCircumstances)[number]} ${string}`;
+
+export const faultCircumstances = [
+  'crash',
+  'restart',
+  'pause',
+  'partition',
+  'loss',
+  'reordering',
+  'clock drift',
+  'disk fault',
+] as const;
+
+/** Each is followed by a space and a type. */
+export const typedCircumstances = ['request', 'message', 'second', 'duplicate'] as const;
 
 /**
  * Looks for evidence in the run, and describes what it finds. A finding is shown alone, without any guess. Annotate

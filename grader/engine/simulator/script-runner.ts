@@ -194,7 +194,7 @@ export class ScriptRunner implements Director {
     if (found !== undefined) {
       this.seen.splice(place, 1);
       if (instruction.kind === 'never') {
-        const evidence = { facts: [this.lastRef, found.ref], subject: subjectOf(found) } as const;
+        const evidence = { facts: [this.lastRef, found.ref], subject: subjectOf(found, instruction.what) } as const;
         this.world.outcome = { kind: 'unexpected', violation: new Violation(evidence, instruction.description) };
       }
       this.lastRef = found.ref;
@@ -333,7 +333,12 @@ function awaitedBy(what: Watch, since: Awaited['since'], watched: Watched): Awai
   }
 }
 
-const subjectOf = (seen: Seen): Subject => ('send' in seen ? { kind: 'send', in: seen.send } : { kind: seen.kind });
+/** What a `never` has seen. A status always exists, so there the first of the watched fields is what is wrong. */
+function subjectOf(seen: Seen, { fields }: Watch): Subject {
+  if ('send' in seen) return { kind: 'send', in: seen.send };
+  const [field] = seen.kind === 'status' && fields !== undefined && isRecord(fields) ? Object.keys(fields) : [];
+  return field === undefined ? { kind: seen.kind } : { kind: 'status', path: [field] };
+}
 
 const hasDetails = (fields: Json): boolean => isRecord(fields) && Object.keys(fields).some((key) => key !== 'type');
 

@@ -387,8 +387,11 @@ function validate(profile: FaultProfile, scope: FaultScope): void {
   const checkFields = (prefix: string, record: object, checks: { readonly [field: string]: Check }) => {
     const values = new Map<string, unknown>(Object.entries(record));
     for (const field of values.keys()) {
-      if (!Object.hasOwn(checks, field))
-        fail(`there is no field "${prefix}${field}".${didYouMean(field, Object.keys(checks))}`);
+      const known = Object.keys(checks);
+      if (!known.includes(field))
+        fail(
+          `there is no field "${prefix}${field}".${didYouMean(field, known) || ` The fields are ${known.join(', ')}.`}`,
+        );
     }
     for (const [field, [expected, accepts]] of Object.entries(checks)) {
       const value = values.get(field);

@@ -7,7 +7,7 @@ import { fromBase64 } from '../../engine/base/base64.ts';
 import { decodeTranscript } from '../../engine/trace/transcript.ts';
 import { isRemark } from '../../grading/course/rules-of.ts';
 import { affectedTests } from '../../grading/judge/lab/affected.ts';
-import type { Counterexample, GradeReport } from '../../grading/judge/report.ts';
+import type { Counterexample, GradeReport, TestResult } from '../../grading/judge/report.ts';
 import { accused, type CorrectPrograms } from '../../grading/judge/runs/correct-programs.ts';
 import { replayTranscript } from '../../grading/judge/runs/replay.ts';
 import { readProgram } from '../../grading/loader/read-program.ts';
@@ -71,8 +71,7 @@ export async function checkVariant(
     const affected = affectedTests(tests, readProgram(manifest.id, source).files, changed);
     quick = await grade(source, { tests: affected.map((test) => test.id), quick: true });
     if (typeof quick === 'string') return fail(quick);
-    if (!isCaughtQuickly(variant, quick))
-      return fail(`NOT caught by a quick run (${breaks}). Give ${caughtBy} a larger share under "quick" in lab.json`);
+    if (!isCaughtQuickly(variant, quick)) return fail(`NOT caught by a quick run (${breaks}). ${largerShare(result)}`);
   }
   say(true, `variant ${id}: caught by ${caughtBy} (${breaks})`);
 
@@ -95,6 +94,12 @@ export async function checkVariant(
   const caught = { variant, report: quick };
   const shown = failure ?? own.failures.find((it) => it.id === breaks) ?? own.failures[0];
   return { ...caught, line: variantLine(caught, result, counterexample), causes: causeLines(own.program, shown) };
+}
+
+/** `result`: that of the test which has caught the variant when it ran for longer. */
+function largerShare({ id, runs, explored }: TestResult): string {
+  const [count, unit] = explored === null ? [runs.tried, 'runs'] : [explored.states, 'states'];
+  return `Give ${id} more ${unit} in lab.json. This many are enough: "quick": { "${id}": ${count} }`;
 }
 
 function reportProblems(text: string, { because }: Counterexample): string[] {

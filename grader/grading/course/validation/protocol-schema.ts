@@ -2,8 +2,11 @@
 import type { TSchema } from '@sinclair/typebox';
 import { didYouMean } from '../../../engine/base/nearest.ts';
 import { factKinds } from '../../../engine/checkers/folds.ts';
+import { faultCircumstances, typedCircumstances } from '../../../engine/checkers/likely-cause.ts';
 import { type AnyProperty, type Fold, type Inherited, ruleClasses } from '../../../engine/checkers/property.ts';
+import type { Watch } from '../../../engine/simulator/script.ts';
 import { firstMismatch } from '../../codec/explain.ts';
+import { patternMismatch } from '../../codec/pattern.ts';
 import { type Shape, shapeOf, tagValues } from '../../codec/shape.ts';
 import { errorMessage } from '../errors.ts';
 import type { Liberty } from '../liberty.ts';
@@ -30,12 +33,19 @@ import {
   text,
 } from './schema.ts';
 
+const circumstance = satisfying(
+  `one of ${[...faultCircumstances, ...typedCircumstances.map((it) => `${it} TYPE`)].map((it) => `"${it}"`).join(', ')}`,
+  (value) =>
+    faultCircumstances.some((it) => it === value) ||
+    (typeof value === 'string' && typedCircumstances.some((it) => value.startsWith(`${it} `))),
+);
+
 const conditionalCause = object(
   {
     text: satisfying('a string or a function', (value) => typeof value === 'string' || typeof value === 'function'),
     kinds: optional(list(satisfying('a kind of violation', (value) => 'detailsOf' in Object(value)))),
-    when: optional(list(text)),
-    unless: optional(list(text)),
+    when: optional(list(circumstance)),
+    unless: optional(list(circumstance)),
     if: optional(func),
   },
   { isOpen: true },
@@ -203,5 +213,27 @@ export function requestProblem(
   const problem = schema && firstMismatch(cachedShape(schema, 'request'), request, `${path}.request`);
   if (problem === undefined) return undefined;
   const sentence = problem.endsWith('?') ? problem : `${problem}.`;
-  return `${sentence} Change the request to ${id}, or the \`request\` schema of the role "${name}".`;
+  return `${sentence} Change this request, or the \`request\` schema of the role "${name}", which ${id} has.`;
+}
+
+/** Some value of the watched kind must be able to have the watch's `fields`, or every program would be blamed. */
+export function patternProblem(watch: Watch, path: string, { protocol, nodes }: Scope): string | undefined {
+  if (watch.fields === undefined || protocol === undefined) return undefined;
+  const mismatchWith = (schema: TSchema) =>
+    patternMismatch(cachedShape(schema, 'value'), watch.fields, `${path}.fields`);
+  if (watch.kind !== 'output' && watch.kind !== 'status') return mismatchWith(protocol.message);
+  const own = nodes?.get(watch.node ?? '');
+  const problems = Object.entries(protocol.roles)
+    .filter(([name]) => own === undefined || name === own)
+    .map(([, it]) => mismatchWith(it[watch.kind]));
+  return problems.includes(undefined) ? undefined : problems[0];
+}
+
+/** The types of all messages and requests of these valid tests. Undefined if a message's schema does not list them. */
+export function typesIn(tests: readonly Test[]): string[] | undefined {
+  const { messageTypes } = scopeOf(tests);
+  const protocols = new Set(tests.flatMap((test) => ('protocol' in test ? [test.protocol] : [])));
+  const roles = [...protocols].flatMap((it) => Object.values(it.roles));
+  const requestTypes = roles.flatMap(({ request }) => typesOf(cachedShape(request, 'request')) ?? []);
+  return messageTypes && [...new Set([...messageTypes, ...requestTypes])];
 }

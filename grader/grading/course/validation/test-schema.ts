@@ -163,7 +163,10 @@ export function worldProblem(value: Suite.Test, seed: number, lab: Scope): strin
   const path = value.kind === 'scenario' ? 'world' : 'world(…)';
   try {
     const drawn = worldOf(value, seed);
-    const problem = world.problem(drawn, path, scope) ?? initProblem(drawn, `${path}.workload`, scope);
+    const problem =
+      world.problem(drawn, path, scope) ??
+      initProblem(drawn, `${path}.workload`, scope) ??
+      recoveryProblem(value, drawn, path);
     // The guest and the judge each draw the world, and any difference would look like a lie of the program's.
     if (problem !== undefined || JSON.stringify(worldOf(value, seed).plan) === JSON.stringify(drawn.plan))
       return problem;
@@ -171,6 +174,13 @@ export function worldProblem(value: Suite.Test, seed: number, lab: Scope): strin
   } catch (error) {
     return `${path} threw: ${errorMessage(error)}`;
   }
+}
+
+/** A liveness property is judged at `until`, and may expect nothing before the faults have healed. */
+function recoveryProblem(value: Suite.Test, { plan }: Suite.PlannedWorld, path: string): string | undefined {
+  const liveness = 'properties' in value ? value.properties.find(({ kind }) => kind === 'eventually') : undefined;
+  if (liveness === undefined || plan.healAt === undefined || plan.healAt < plan.until) return undefined;
+  return `${path}.plan.until is not after healAt (${plan.healAt} ms). Leave programs time to satisfy "${liveness.id}".`;
 }
 
 function initProblem(owner: Pick<Suite.PlannedWorld, 'workload'>, path: string, scope: Scope): string | undefined {

@@ -130,7 +130,7 @@ test.each([
     'script.1.request.value',
     'x',
     'script[1].request.value must be an integer, but it is "x". ' +
-      'Change the request to a, or the `request` schema of the role "echo".',
+      'Change this request, or the `request` schema of the role "echo", which a has.',
   ],
   [
     'ownRule',
@@ -144,12 +144,30 @@ test.each([
     'world.plan.faults[0].at is not before healAt (100 ms). Move the fault earlier, or heal later.',
   ],
   [
+    'script.2.what.fields',
+    { type: 'ping', valu: 1 },
+    'script[2].what.fields.valu is not a known field. Did you mean "value"?',
+  ],
+  ['script.3.what.fields', 'seven', 'script[3].what.fields must be an integer, but it is "seven".'],
+  [
     'script.0.match.type',
     'pink',
     `script[0].match.type is "pink", but the lab's message types are ping, pong. Did you mean "ping"?`,
   ],
 ])('a scenario whose %s is %s', (path, value, sentence) => {
   expect(lastLine('scripted', path, value)).toBe(`test "scripted": ${sentence}`);
+});
+
+test('a world leaves time after healAt if a liveness rule is judged', () => {
+  const hasty = { plan: { ...world.plan, until: 100 } };
+  expect(lastLine('stormy', 'world', () => hasty)).toContain('until is not after healAt (100 ms)');
+});
+
+test.each([
+  ['duplication', 'when[0] must be one of "crash"'],
+  ['duplicate pink', 'rule "right": a cause depends on "duplicate pink", but the lab\'s types'],
+])('a cause cannot depend on %j', (condition, words) => {
+  expect(lastLine('scripted', 'ownRule.cause.1.when.0', condition)).toContain(words);
 });
 
 test("a model check's bounds are checked when it is loaded", () => {

@@ -1,11 +1,12 @@
 /** Finds the mistakes in a lab's tests before any program can be blamed for them. */
-import { nearest } from '../../../engine/base/nearest.ts';
+import { didYouMean, nearest } from '../../../engine/base/nearest.ts';
+import { listOfCauses, typedCircumstances } from '../../../engine/checkers/likely-cause.ts';
 import { CourseError, mistakeInTest } from '../errors.ts';
 import { libertiesOf, watchedTestsOf } from '../liberties.ts';
 import { givenFiles, type Manifest } from '../manifest.ts';
 import { establishes, rulesOf } from '../rules-of.ts';
 import { allTests, filesOf, type Rule, type Suite, type Test, testsAndChecks } from '../suite.ts';
-import { scopeOf } from './protocol-schema.ts';
+import { scopeOf, typesIn } from './protocol-schema.ts';
 import { fieldProblem, stepCheckProblem, worldProblem } from './test-schema.ts';
 
 /** One mistake in a rule or a world that many tests share is a mistake in each of them. */
@@ -31,6 +32,7 @@ export function validateSuite(suite: Suite, manifest: Manifest, { drawsWorlds = 
   ];
   const hidden = invalid.splice(TESTS_SHOWN).length;
   refuse('are not valid', hidden === 0 ? invalid : [...invalid, `… and ${hidden} more.`]);
+  refuse('are not valid', conditionProblems(testsAndChecks(suite)));
   refuse(`do not match labs/${suite.lab}/lab.json`, [
     ...suiteProblems(suite, manifest),
     ...stepCheckProblems(suite, manifest),
@@ -44,6 +46,24 @@ export function worldValidator(tests: readonly Test[]): (test: Test, seed: numbe
     const problem = worldProblem(test, seed, scope);
     if (problem !== undefined) throw mistakeInTest(test, problem, seed);
   };
+}
+
+/** A likely cause whose condition names no real type would never be shown, or always. */
+function conditionProblems(tests: readonly Test[]): string[] {
+  const types = typesIn(tests);
+  if (types === undefined) return [];
+  const causes = new Map(tests.flatMap(rulesOf).map(({ id, cause }) => [cause, id]));
+  return [...causes].flatMap(([cause, id]) =>
+    listOfCauses(cause)
+      .flatMap(({ when = [], unless = [] }) => [...when, ...unless])
+      .flatMap((condition) => {
+        const word = typedCircumstances.find((it) => condition.startsWith(`${it} `));
+        const type = word && condition.slice(word.length + 1);
+        if (type === undefined || types.includes(type)) return [];
+        const known = `the lab's types of messages and requests are ${types.join(', ')}`;
+        return `rule "${id}": a cause depends on "${condition}", but ${known}.${didYouMean(type, types)}`;
+      }),
+  );
 }
 
 /** A `sometimes` property only checks that a test reached its goal, so it may have no points. */

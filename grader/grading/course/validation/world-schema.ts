@@ -4,7 +4,7 @@ import type { Instruction, Watch } from '../../../engine/simulator/script.ts';
 import type { StoreContent } from '../../../engine/trace/events.ts';
 import { isDescription } from '../../../engine/trace/violation-data.ts';
 import type { PlannedWorld } from '../suite.ts';
-import { messageType, node, requestProblem, roleName } from './protocol-schema.ts';
+import { messageType, node, patternProblem, requestProblem, roleName } from './protocol-schema.ts';
 import {
   anything,
   atLeast,
@@ -229,7 +229,8 @@ const instruction = byKind<Instruction>('an instruction', {
 });
 
 export const script = list(
-  refined<Instruction>(instruction, (it, path, scope) =>
-    it.kind === 'request' ? requestProblem(it, path, scope) : undefined,
-  ),
+  refined<Instruction>(instruction, (it, path, scope) => {
+    if (it.kind === 'request') return requestProblem(it, path, scope);
+    return 'what' in it ? patternProblem(it.what, `${path}.what`, scope) : undefined;
+  }),
 );
