@@ -30,7 +30,7 @@ export const challenges: ChapterChallenge[] = [
     ],
     network: 'set',
     requests: [{ at: 0, node: 'c', request: { type: 'pay' } }],
-    crashes: { most: 1, nodes: ['s'] },
+    crashes: { most: 1, among: ['s'] },
     goal: atMostOnce,
     caption: ({ role, status, outputs }) =>
       role === 'server'

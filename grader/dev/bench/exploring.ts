@@ -46,7 +46,7 @@ function synod(proposers: number, states: number): WorldModel {
       ...Array.from({ length: proposers }, (_, i) => proposer(i + 1)),
     ],
     network: 'set',
-    crashes: { most: 1, nodes: acceptors },
+    crashes: { most: 1, among: acceptors },
     properties: [oneValue],
     bounds: { states },
   };

@@ -129,7 +129,7 @@ function consistent<S, I>(
       },
     },
     atEnd: (state) => violationOf(state, model, judge(state.operations)),
-    judgesStuckRuns: true,
+    judgesPrefixes: true,
     goal: 'two operations overlapped and both were answered',
     exercised: ({ operations }) => hasOverlap(operations),
   });

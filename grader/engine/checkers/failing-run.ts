@@ -1,4 +1,7 @@
-/** A failing run as a likely cause examines it. It has what any rule can see, and never the program's own fields. */
+/**
+ * A failing run as a likely cause examines it. It has what any rule can see, and neither the program's own fields nor
+ * the violation's sentence.
+ */
 import type { NodeId } from '#contract';
 import type { Fate, HandlerEvent, TraceEvent, WriteOp } from '../trace/events.ts';
 import type { JsonTypes, ProtocolTypes } from '../trace/facts.ts';
@@ -6,8 +9,6 @@ import type { NodeView } from '../trace/picture.ts';
 import type { DetailedViolation } from '../trace/violation-data.ts';
 
 export interface FailingRun<T extends ProtocolTypes = JsonTypes> {
-  /** @deprecated TRANSITION */
-  readonly because: string;
   readonly violation: DetailedViolation;
   readonly events: readonly TraceEvent[];
   /** Every handler that ran, in order. */

@@ -55,8 +55,6 @@ export interface LikelyCause extends Conditions {
   readonly text: string | Finder;
   /** It explains only violations of these kinds. The causes without `kinds` explain all the others. See `causeOf`. */
   readonly kinds?: readonly AnyViolationKind[];
-  /** @deprecated TRANSITION */
-  readonly saying?: readonly string[];
 }
 
 /** The most likely comes first. A string or a function is a cause without conditions. */
@@ -83,12 +81,10 @@ export function likelyCause(
   kind: AnyViolationKind | undefined,
   circumstances?: ReadonlySet<Circumstance>,
   run?: FailingRun,
-  because = run?.because ?? '', // TRANSITION
 ): string | null {
   const all = listOfCauses(causes);
-  let specific = all.filter(({ kinds }) => kind !== undefined && kinds?.includes(kind));
-  if (specific.length === 0) specific = all.filter(({ saying }) => saying?.some((it) => because.includes(it))); // TRANSITION
-  const candidates = specific.length > 0 ? specific : all.filter(({ kinds, saying }) => !kinds && !saying);
+  const specific = all.filter(({ kinds }) => kind !== undefined && kinds?.includes(kind));
+  const candidates = specific.length > 0 ? specific : all.filter(({ kinds }) => kinds === undefined);
   const fitting = candidates.filter((it) => fits(it, circumstances) && (it.if === undefined || askSafely(run, it.if)));
   const guesses: string[] = [];
   for (const { text } of fitting) {

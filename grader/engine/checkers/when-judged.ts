@@ -9,7 +9,12 @@ export const needsWholeRun = (property: AnyProperty): boolean =>
 
 /** Whether the property has an `atEnd` that is valid on any prefix of a run. */
 export const judgesPrefixes = (property: AnyProperty): boolean =>
-  hasAtEnd(property) && 'judgesStuckRuns' in property && property.judgesStuckRuns === true;
+  hasAtEnd(property) && 'judgesPrefixes' in property && property.judgesPrefixes === true;
+
+/** Whether the property has an `atEnd` that is valid once an `expect` has timed out. */
+export const judgesStuckRuns = (property: AnyProperty): boolean =>
+  judgesPrefixes(property) ||
+  (hasAtEnd(property) && 'judgesStuckRuns' in property && property.judgesStuckRuns === true);
 
 const hasAtEnd = (property: AnyProperty): boolean => 'atEnd' in property && property.atEnd !== undefined;
 

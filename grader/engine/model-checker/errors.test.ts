@@ -89,8 +89,8 @@ describe('the error names what is wrong in', () => {
       { crashes: { most: 0 } },
       'crashes.most must be a whole number ≥ 1, but it is 0. To disable crashes, omit the crashes field.',
     ],
-    [{ crashes: { most: 1, nodes: [] } }, 'crashes.nodes is empty, so crashes.most can never be reached.'],
-    [{ crashes: { most: 1, nodes: ['x'] } }, 'crashes.nodes names x, which is not among the nodes.'],
+    [{ crashes: { most: 1, among: [] } }, 'crashes.among is empty, so crashes.most can never be reached.'],
+    [{ crashes: { most: 1, among: ['x'] } }, 'crashes.among names x, which is not among the nodes.'],
     [
       { randoms: { outcomes: [0, 1] } },
       'randoms.outcomes must be numbers that are at least 0 and less than 1, but they are [0, 1].',

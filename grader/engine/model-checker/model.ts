@@ -78,11 +78,11 @@ export interface WorldModel {
    */
   readonly timers?: 'any' | 'ordered';
   /**
-   * A crash may happen between any two effects, and `most` limits the total over all nodes. A crashed node may restart
-   * at any time. With `betweenHandlers`, no crash interrupts a handler, which leaves far fewer states. Default: no
-   * crashes.
+   * A crash may happen between any two effects, at the nodes listed in `among` (default: all), and `most` limits the
+   * total. A crashed node may restart at any time. With `betweenHandlers`, no crash interrupts a handler, which leaves
+   * far fewer states. Default: no crashes.
    */
-  readonly crashes?: { readonly most: number; readonly nodes?: readonly NodeId[]; readonly betweenHandlers?: boolean };
+  readonly crashes?: { readonly most: number; readonly among?: readonly NodeId[]; readonly betweenHandlers?: boolean };
   readonly properties: readonly AnyProperty[];
   readonly prunes?: readonly Prune[];
   /** A step that a prune ends violates nothing. Default: it is judged like any other. */
@@ -122,13 +122,13 @@ export function modelErrors(model: WorldModel): string[] {
   checkNodes('requests', [...new Set((model.requests ?? []).map((request) => request.node))]);
   checkNodes('partition', model.partition?.flat() ?? []);
   if (model.crashes !== undefined) {
-    const { most, nodes } = model.crashes;
-    checkNodes('crashes.nodes', nodes ?? []);
+    const { most, among } = model.crashes;
+    checkNodes('crashes.among', among ?? []);
     if (!isCount(most))
       errors.push(
         `crashes.most must be a whole number ≥ 1, but it is ${most}. To disable crashes, omit the crashes field.`,
       );
-    if (nodes?.length === 0) errors.push('crashes.nodes is empty, so crashes.most can never be reached.');
+    if (among?.length === 0) errors.push('crashes.among is empty, so crashes.most can never be reached.');
   }
   if (model.randoms !== undefined) {
     const { outcomes, nodes } = model.randoms;

@@ -194,7 +194,11 @@ export class ScriptRunner implements Director {
     if (found !== undefined) {
       this.seen.splice(place, 1);
       if (instruction.kind === 'never') {
-        const evidence = { facts: [this.lastRef, found.ref], subject: subjectOf(found, instruction.what) } as const;
+        const evidence = {
+          facts: [this.lastRef, found.ref],
+          subject: subjectOf(found, instruction.what),
+          nodes: instruction.blames,
+        } as const;
         this.world.outcome = { kind: 'unexpected', violation: new Violation(evidence, instruction.description) };
       }
       this.lastRef = found.ref;
@@ -221,7 +225,10 @@ export class ScriptRunner implements Director {
       const statuses = world.states.filter(({ up }) => up).map(({ id, status }) => [id, status]);
       const described = instruction.explain?.(Object.fromEntries(statuses)) ?? instruction.description;
       const description = followedBy(described, note);
-      world.outcome = { kind: 'overdue', violation: new Overdue(awaited, description) };
+      world.outcome = {
+        kind: 'overdue',
+        violation: new Overdue({ ...awaited, blames: instruction.blames }, description),
+      };
     } else if (instruction.kind === 'assume') {
       world.outcome = { kind: 'unmet-assumption', because: sentenceOf(instruction.description) };
     }

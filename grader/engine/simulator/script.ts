@@ -68,8 +68,13 @@ export interface Leeway {
   readonly progress?: (() => (from: NodeId, to: NodeId, message: Json) => boolean) | undefined;
 }
 
+export interface Blame {
+  /** The nodes to blame, if the one that is watched may only be reacting to others. Default: that one. */
+  readonly blames?: readonly NodeId[];
+}
+
 /** Ways for an `expect` to say more when it fails. */
-export interface Diagnosis {
+export interface Diagnosis extends Blame {
   /** A report follows the last request to this node, instead of the script's last action or match. */
   readonly sinceRequestTo?: NodeId;
   /** Gives a fuller description instead of the instruction's own, from the last status of each node that is up. */
@@ -81,7 +86,7 @@ export type Instruction =
   /** Must happen within `within` ms: otherwise the scenario's own rule is violated, as described. */
   | ({ readonly kind: 'expect'; readonly description: Description } & Waiting & Leeway & Diagnosis)
   /** Must not happen within `within` ms: otherwise that rule is violated, as described. */
-  | ({ readonly kind: 'never'; readonly description: Description } & Waiting)
+  | ({ readonly kind: 'never'; readonly description: Description } & Waiting & Blame)
   /** May happen within `within` ms: an alternative design may leave it out. */
   | ({ readonly kind: 'may' } & Waiting)
   /** If it does not happen, the scenario is `not established`. The description says what never happened. */

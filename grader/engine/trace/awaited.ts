@@ -20,10 +20,12 @@ export interface Awaited {
   readonly nodes: readonly NodeId[];
   /** Set if any one of `nodes` could end the wait. */
   readonly isAny?: boolean;
+  /** The nodes to blame, if those that are stuck may only be waiting for others. Default: `nodes`. */
+  readonly blames?: readonly NodeId[] | undefined;
   /** What they must do, in words: "answer the read r1". */
   readonly must: string;
   /** The same as data. */
-  readonly absent?: Absence;
+  readonly absent: Absence;
   /** The fact with which the wait began. `last-fault` is for a state that must be reached once the faults stop. */
   readonly since: Ref | 'start' | 'last-fault';
   /** The fact that ended the wait too late, if there is one. */

@@ -23,11 +23,7 @@ export function pictureOf(
   failure?: PicturedFailure,
 ): Picture {
   try {
-    return bounded(
-      draw?.(nodes, failure?.because ?? '', failure?.violation) ?? defaultPicture(nodes),
-      nodes,
-      failure?.because,
-    );
+    return bounded(draw?.(nodes, failure?.violation) ?? defaultPicture(nodes), nodes, failure?.because);
   } catch (error) {
     // A picture is part of a report, and the messages of built-in errors depend on the version of Node.js.
     let reason = 'it threw';

@@ -88,7 +88,6 @@ export interface NodeView<T extends ProtocolTypes = JsonTypes> {
 // biome-ignore lint/suspicious/noExplicitAny: only the lab knows the types of its protocols
 export type DrawPicture<T extends ProtocolTypes = any> = (
   nodes: readonly NodeView<T>[],
-  sentence: string, // TRANSITION
   violation?: DetailedViolation,
 ) => Picture | undefined;
 
@@ -99,19 +98,11 @@ export const legendSentences = ({ legend }: Picture): string[] => legend.split(/
 export const legendOf = (...sentences: readonly (string | false)[]): string => sentences.filter(Boolean).join(' ');
 
 /** A report explains only what its picture shows. Without a `violation`, one legend serves a whole run. */
-export const explainsDashes = (
-  rows: readonly PictureRow[],
-  violation: DetailedViolation | string | undefined,
-): boolean =>
-  // TRANSITION
-  !violation || rows.some(({ boxes }) => boxes.some(({ isTentative }) => isTentative));
+export const explainsDashes = (rows: readonly PictureRow[], violation: DetailedViolation | undefined): boolean =>
+  violation === undefined || rows.some(({ boxes }) => boxes.some(({ isTentative }) => isTentative));
 
 /** Adds what dashed boxes mean to the legend, if it `explainsDashes`. */
-export function withDashes(
-  meaning: string,
-  violation: DetailedViolation | string | undefined,
-  picture: Picture,
-): Picture {
+export function withDashes(meaning: string, violation: DetailedViolation | undefined, picture: Picture): Picture {
   const dashes = explainsDashes(picture.rows, violation) && `Dashed: ${meaning}.`;
   return { ...picture, legend: legendOf(picture.legend, dashes) };
 }

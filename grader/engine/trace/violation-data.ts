@@ -44,7 +44,7 @@ export interface ViolationData {
     readonly pattern?: Json;
     readonly types?: readonly string[];
     readonly to?: readonly NodeId[];
-    /** It was due in a handler of `nodes` with one of these event numbers, both included. */
+    /** It was due between the events with these numbers, both included. */
     readonly due: { readonly from: number; readonly to: number };
   };
 }

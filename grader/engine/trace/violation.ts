@@ -48,7 +48,8 @@ export interface Evidence {
 }
 
 /** A lab's types are not checked when it is loaded, and until 1.0 the sentence came first. */
-const wrongArguments = (start: string): string => `The data of a violation comes first: new ${start}, sentence).`;
+const wrongArguments = (start: string): string =>
+  `A violation takes its data, and then its sentence: new ${start}, sentence).`;
 
 /** `new Violation({ facts: [promised.ref, ref], subject: { kind: 'send', path: ['n'] } }, 'a1 breaks its promise.')` */
 export class Violation {
@@ -85,10 +86,11 @@ export class Overdue extends Violation {
 
   /** `subject`: for a node that should have stopped doing something, the effect in which it does so once more. */
   constructor({ subject, ...awaited }: Awaited & Pick<Evidence, 'subject'>, description: Description) {
-    if (awaited?.since === undefined) throw new Error(wrongArguments('Overdue({ nodes, must, absent, since }'));
+    if (awaited.since === undefined || awaited.absent === undefined)
+      throw new Error(wrongArguments('Overdue({ nodes, must, absent, since }'));
     const since = typeof awaited.since === 'number' ? awaited.since : 0;
-    const { until = since, absent, nodes } = awaited;
-    super({ facts: [since, until], subject, absent, nodes }, description);
+    const { until = since, absent, nodes, blames = nodes } = awaited;
+    super({ facts: [since, until], subject, absent, nodes: blames }, description);
     this.awaited = awaited;
   }
 }

@@ -3,8 +3,7 @@
  * Checks earn no points. They only tell a student how far they have got (`judge/lab/next-steps.ts`).
  */
 import type { Json } from '#contract';
-import { type Instruction, instructionsOf, type Script, type Watch } from '../../engine/simulator/script.ts';
-import type { Description } from '../../engine/trace/violation-data.ts';
+import { type Instruction, instructionsOf, type Script } from '../../engine/simulator/script.ts';
 import type { LessonStep, PropertyTest, Rule, Scenario, StepCheck, Test } from './suite.ts';
 
 /** A scenario that exists only to check a step. Its run ends when its script does. */
@@ -53,15 +52,6 @@ export function lessonStep(id: string, title: string, file: string, checks: read
 
 /** The fields that are the same in every property that exists only to check a step. */
 export const ofLesson = { kind: 'always', class: 'convention', source: 'the lesson', cause: [] } as const;
-
-/** @deprecated TRANSITION */
-export type NestedScript = readonly (Instruction | readonly Instruction[])[];
-
-/** @deprecated TRANSITION */
-export const expectations = (within: number) => ({
-  must: (what: Watch, description: Description): Instruction => ({ kind: 'expect', what, within, description }),
-  mustNot: (what: Watch, description: Description): Instruction => ({ kind: 'never', what, within, description }),
-});
 
 /** Two cases for a function that compares its first two arguments: one in each order. */
 export const bothWays = (a: Json, b: Json, ...rest: Json[]): Json[][] => [

@@ -80,7 +80,7 @@ export interface ChallengeWorld
   readonly id: string;
   readonly protocol: Protocol;
   /** How many crashes there may be in all, and of which nodes. They happen between handlers. Default: none. */
-  readonly crashes?: { readonly most: number; readonly nodes?: readonly NodeId[] };
+  readonly crashes?: { readonly most: number; readonly among?: readonly NodeId[] };
   /** What the prunes and `crashes` allow, to finish the sentence "This challenge allows …": "terms up to 5". */
   readonly limits: string;
   /** The player wins by violating this `always` property. Its `atEnd` is ignored, because a game has no end. */

@@ -6,7 +6,7 @@
  */
 import type { Json, NodeId } from '#contract';
 import type { MessageMatch } from '../../engine/simulator/plan.ts';
-import type { Diagnosis, Instruction, Leeway, Script, Watch } from '../../engine/simulator/script.ts';
+import type { Blame, Diagnosis, Instruction, Leeway, Script, Watch } from '../../engine/simulator/script.ts';
 import { type Description, matchesPattern } from '../../engine/trace/violation-data.ts';
 
 type Nodes = NodeId | readonly NodeId[];
@@ -69,11 +69,12 @@ export const expect = (
 ): Instruction => ({ kind: 'expect', what, within, description, ...options });
 
 /** If it happens in this time, that rule is violated. */
-export const never = (what: Watch, within: number, description: Description): Instruction => ({
+export const never = (what: Watch, within: number, description: Description, options: Blame = {}): Instruction => ({
   kind: 'never',
   what,
   within,
   description,
+  ...options,
 });
 
 /** If it does not happen in time, the scenario says nothing about the program. The description says what is missing. */
@@ -112,6 +113,3 @@ export const status = (node: NodeId, wanted: Fields | ((status: Json) => boolean
   typeof wanted === 'function'
     ? { kind: 'status', node, where: wanted }
     : { kind: 'status', node, where: (it) => matchesPattern(wanted, it), fields: wanted };
-
-/** @deprecated TRANSITION */
-export const releaseAll: Instruction = { kind: 'release-all' };

@@ -5,8 +5,6 @@
  */
 import type { Static } from '@sinclair/typebox';
 import type { Json, NodeId } from '#contract';
-import type { FailingRun } from '../../engine/checkers/failing-run.ts';
-import type { LikelyCause } from '../../engine/checkers/likely-cause.ts';
 import { type AnyProperty, type Fold, type Property, property } from '../../engine/checkers/property.ts';
 import type { Prune } from '../../engine/model-checker/model.ts';
 import type { MessageMatch, Workload, WorldPlan } from '../../engine/simulator/plan.ts';
@@ -63,13 +61,6 @@ interface Typed<T extends ProtocolTypes> {
     <S>(definition: Fold<S, T> & { readonly metric: (state: S) => number | undefined }): SingleMetricTest['fold'];
     <S>(definition: Fold<S, T>): StatisticalTest['fold'];
   };
-  /** @deprecated TRANSITION */
-  readonly cause: (
-    definition: Omit<LikelyCause, 'text' | 'if'> & {
-      text: string | ((run: FailingRun<T>) => string | undefined);
-      if?: (run: FailingRun<T>) => boolean;
-    },
-  ) => LikelyCause;
   readonly liberty: <Memory>(definition: Liberty<Memory, T['message']>) => Liberty;
   readonly prune: <S>(definition: Prune<S, T>) => Prune;
   readonly workload: <S>(definition: Workload<S, T>) => Workload<S>;
@@ -93,7 +84,6 @@ const same = (definition: unknown) => definition;
 const untyped: { readonly [Name in keyof Typed<ProtocolTypes>]: unknown } = {
   property,
   fold: same,
-  cause: same,
   liberty: same,
   prune: same,
   workload: same,

@@ -15,7 +15,7 @@ type View = NodeView<WarmUpTypes>;
 
 const COLUMNS_MAX = 8;
 
-export const picture: DrawPicture<WarmUpTypes> = (nodes, _sentence, violation) => {
+export const picture: DrawPicture<WarmUpTypes> = (nodes, violation) => {
   const clients = nodes.filter(({ role }) => role === 'client');
   const share = Math.max(1, Math.floor(COLUMNS_MAX / clients.length));
   const columns = [...new Set(clients.flatMap((view) => questionsOf(view, share, violation)))];

@@ -155,7 +155,7 @@ export const playground: Playground = {
       variant: 'counter-only',
       protocol: serverProtocol,
       goal: warmUp.executedAtMostOnce,
-      crashes: { most: 1, nodes: ['s'] },
+      crashes: { most: 1, among: ['s'] },
       ...oneQuestion,
     },
   ],

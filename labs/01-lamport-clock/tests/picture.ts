@@ -22,7 +22,7 @@ import { round } from './rules/rounding.ts';
 
 const COLUMNS_MAX = 8;
 
-export const picture: DrawPicture<AnyPartTypes> = (nodes, _sentence, violation) => {
+export const picture: DrawPicture<AnyPartTypes> = (nodes, violation) => {
   const status = nodes.find((it) => it.status !== null)?.status;
   if (status === undefined || status === null) return undefined;
   // All processes of a world follow one protocol, which their options or the shape of a status identify.

@@ -22,5 +22,6 @@ export * from './worlds/bank.ts';
 export * from './worlds/disks.ts';
 export * from './worlds/domain.ts';
 export * from './worlds/played.ts';
+export * from './worlds/played-protocol.ts';
 export * from './worlds/script-words.ts';
 export * from './worlds/storms.ts';

@@ -22,7 +22,7 @@ const PAGES_MAX = 4;
 const TRANSACTIONS_MAX = 4;
 const ACCOUNTS_MAX = 3;
 
-export const picture: DrawPicture = (nodes, _sentence, violation) =>
+export const picture: DrawPicture = (nodes, violation) =>
   nodes[0]?.role === 'storage' ? pages(nodes[0], violation) : bank(nodes, violation);
 
 function pages({ node, pages, damage, requests, status }: Storage, violation: DetailedViolation | undefined): Picture {

@@ -98,7 +98,7 @@ const block: Challenge = {
   fix:
     'Systems such as Spanner replicate the coordinator with a consensus algorithm, so that another machine can take ' +
     'over with its records.',
-  crashes: { most: 1, nodes: ['c'] },
+  crashes: { most: 1, among: ['c'] },
   hiddenFields: ['tx', 'work'],
   goal: property<Blocked>({
     id: 'never-blocks',

@@ -1,7 +1,6 @@
 /** What is graded: the classes, and the messages that each one uses. */
 import { type Protocol, roleOf, type TypesOf } from '#course';
 import * as messages from '../messages.ts';
-import { presumesAbort } from './liberties.ts';
 
 /** Part A. */
 export const stableProtocol = {
@@ -35,23 +34,3 @@ export const commitProtocol = {
   },
 } satisfies Protocol;
 export type CommitTypes = TypesOf<typeof commitProtocol, messages.CommitOptions>;
-
-/** Parts B and C, with peers that the tests play. They list nothing in their status. */
-export const playedProtocol = {
-  ...commitProtocol,
-  liberties: [presumesAbort('decision'), presumesAbort('answer')],
-  roles: {
-    ...commitProtocol.roles,
-    playedCoordinator: roleOf('PlayedCoordinator', {
-      isPlayed: true,
-      request: messages.CoordinatorRequest,
-      output: messages.CoordinatorOutput,
-      status: messages.CoordinatorStatus,
-    }),
-    playedParticipant: roleOf('PlayedParticipant', {
-      isPlayed: true,
-      output: messages.ParticipantOutput,
-      status: messages.CoordinatorStatus,
-    }),
-  },
-} satisfies Protocol;

@@ -21,7 +21,7 @@ const KEYS_MAX = 6;
 const DOUBTFUL = 'certificate?';
 const DISCARDED = 'discarded?';
 
-export const picture: DrawPicture<GossipTypes> = (nodes, _sentence, violation) => {
+export const picture: DrawPicture<GossipTypes> = (nodes, violation) => {
   // `nodes` is in the order of `this.nodes`, which breaks ties between stamps.
   const ids = nodes.map(({ node }) => node);
   const copies = new Map(nodes.map((site) => [site.node, copyAt(site, violation)]));

@@ -82,7 +82,7 @@ function labelsOf({ role, status }: Agent): Omit<PictureRow, 'node' | 'boxes'> {
   return { summary: `learned ${short(learned)}`, badge, colour: colourOf(learned), isHighlighted: true };
 }
 
-export const picture: DrawPicture<PaxosTypes> = (agents, _sentence, violation) => {
+export const picture: DrawPicture<PaxosTypes> = (agents, violation) => {
   const chosen = chosenAmong(agents);
   const numbers = numbersToShow(agents, [...chosen.values()], violation);
 

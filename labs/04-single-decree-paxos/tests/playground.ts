@@ -217,7 +217,7 @@ const challenges: Challenge[] = [
     fix: 'An acceptor must store each promise and each acceptance on disk before it replies.',
     nodes: withBareMajorities,
     variant: 'nothing-on-disk',
-    crashes: { most: 1, nodes: ['a1', 'a2', 'a3'] },
+    crashes: { most: 1, among: ['a1', 'a2', 'a3'] },
     prunes: [attemptsUpTo({ p1: 1, p2: 1 })],
     goal: paxos.oneValueChosen,
   },

@@ -5,8 +5,8 @@ import { fieldsOf } from '../../shared/raft/tests/protocol.ts';
 import { configurationFrom, describeConfiguration } from '../../shared/raft/tests/rules/configurations.ts';
 
 /** A log does not show a configuration that comes from the options or a snapshot, so a report also states each one. */
-export const picture: DrawPicture = (nodes, _sentence, violation) => {
-  const drawn = logs(nodes, _sentence, violation);
+export const picture: DrawPicture = (nodes, violation) => {
+  const drawn = logs(nodes, violation);
   return violation ? { ...drawn, legend: legendOf(drawn.legend, configurationsOf(nodes)) } : drawn;
 };
 

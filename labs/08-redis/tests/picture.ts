@@ -103,7 +103,7 @@ function sentinelRow(
   return { node, summary: `sentinel, epoch ${currentEpoch}`, boxes: [{ column: 0, span, text, colour }] };
 }
 
-export const picture: DrawPicture<RedisTypes> = (nodes, _sentence, violation) => {
+export const picture: DrawPicture<RedisTypes> = (nodes, violation) => {
   // A server's status and options are those of a cluster node, with some fields missing.
   const servers = nodes.flatMap((it) => (it.status?.data ? serverOf(it as NodeView<ClusterTypes>) : []));
   const columns = columnsOf(servers, violation);

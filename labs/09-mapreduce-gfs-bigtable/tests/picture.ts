@@ -244,7 +244,7 @@ function layers(nodes: readonly NodeView<TabletTypes>[], violation: DetailedViol
   };
 }
 
-export const picture: DrawPicture = (nodes, _sentence, violation) => {
+export const picture: DrawPicture = (nodes, violation) => {
   const has = (role: string) => nodes.some((it) => it.role === role);
   if (has('worker')) return (nodes.some(({ options }) => options.isModel) ? sequence : timeline)(nodes, violation);
   if (has('chunkserver')) return replicas(nodes, violation);

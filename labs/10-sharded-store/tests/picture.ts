@@ -67,7 +67,7 @@ function clientRow(view: View, shards: readonly string[], violation: DetailedVio
   return { node, summary: `${request.id} ${answer?.type ?? 'open'}`, boxes };
 }
 
-export const picture: DrawPicture<StoreTypes> = (nodes, _sentence, violation) => {
+export const picture: DrawPicture<StoreTypes> = (nodes, violation) => {
   const shards = Object.keys(nodes[0]?.options.owners ?? {});
   const showsEarlier = nodes.some((node) => shownRequest(node, violation) !== node.requests.at(-1)?.request);
   const which = showsEarlier ? 'request in the violation, or else its latest' : 'latest request';

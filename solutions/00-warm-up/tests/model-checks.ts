@@ -33,7 +33,7 @@ export const modelChecks = [
     nodes: warmUp.cast(2),
     network: 'multiset',
     requests: ['1', '2'].map((nth, at) => ({ at, node: `c${nth}`, request: warmUp.question(`q${nth}`) })),
-    crashes: { most: 2, nodes: ['s'] },
+    crashes: { most: 2, among: ['s'] },
     properties: [warmUp.executedAtMostOnce],
     prunes: fourAsks('send'),
     bounds: { states: 200_000 },

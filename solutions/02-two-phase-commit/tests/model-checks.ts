@@ -91,7 +91,7 @@ const everyCrash = testsOf('C', lab.commitProtocol).modelCheck({
   nodes: lab.bank(2),
   network: 'set',
   requests: [t1],
-  crashes: { most: 3, nodes: ['c', 'p1', 'p2'] },
+  crashes: { most: 3, among: ['c', 'p1', 'p2'] },
   properties: [
     lab.ac1Agreement,
     lab.ac2NoReversal,

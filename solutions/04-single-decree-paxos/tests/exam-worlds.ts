@@ -69,7 +69,7 @@ export const worlds: ChallengeWorld[] = [
     ...rivals,
     id: 'one-crash',
     opening: [...rivals.opening, 'deliver p1 a1 accept'],
-    crashes: { most: 1, nodes: ['a1', 'a2', 'a3'] },
+    crashes: { most: 1, among: ['a1', 'a2', 'a3'] },
     limits: `one crash of an acceptor, no timeouts, and ${deliveries}`,
   },
   {
@@ -88,7 +88,7 @@ export const worlds: ChallengeWorld[] = [
       { at: 0, node: 'p1', request: propose('x') },
       { at: 1, node: 'p1', request: propose('y') },
     ],
-    crashes: { most: 1, nodes: ['p1'] },
+    crashes: { most: 1, among: ['p1'] },
     limits: `one crash of p1, no timeouts, and ${deliveries}`,
   },
 ];

@@ -110,6 +110,6 @@ export const modelChecks: readonly Test[] = [
     id: 'follower-crashes',
     title: 'a follower crashes between any two effects, and another server wins the next term (every short schedule)',
     ...staged([[1], [], []], 2, raft.durableBeforeReply),
-    crashes: { most: 1, nodes: ['s2'] },
+    crashes: { most: 1, among: ['s2'] },
   }),
 ];

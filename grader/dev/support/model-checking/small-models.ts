@@ -70,7 +70,9 @@ export const reportedInTheEnd = property({
   initial: () => ({ reports: 0 }),
   on: { output: ({ reports }) => ({ reports: Math.min(1, reports + 1) }) },
   missing: ({ reports }) =>
-    reports > 0 ? undefined : new Overdue({ nodes: [], must: 'report', since: 'start' }, 'nobody reported'),
+    reports > 0
+      ? undefined
+      : new Overdue({ nodes: [], must: 'report', absent: { kind: 'output' }, since: 'start' }, 'nobody reported'),
 });
 
 /** A token goes round; each node may use it once. `wrong` passes it on and keeps it. */

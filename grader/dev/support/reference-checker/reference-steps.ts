@@ -92,7 +92,7 @@ export class ReferenceSteps {
   private mayCrash({ crashes }: State, place: number): boolean {
     const { crashes: may, nodes } = this.model;
     const id = nodes[place]?.id ?? '';
-    return may !== undefined && crashes < may.most && (may.nodes?.includes(id) ?? true);
+    return may !== undefined && crashes < may.most && (may.among?.includes(id) ?? true);
   }
 
   /**

@@ -148,7 +148,7 @@ export class Stepper {
       if (request >= 0) own.push(request);
       for (const { name } of local.timers) own.push(events.timer(node, name));
       if (local.state < 0) own.push(events.start(node, local.left));
-      else if (mayCrash && (this.model.crashes?.nodes?.includes(id) ?? true)) own.push(events.crash(node));
+      else if (mayCrash && (this.model.crashes?.among?.includes(id) ?? true)) own.push(events.crash(node));
     }
     return own;
   }

@@ -200,7 +200,7 @@ test('a repeated message that changes nothing does not keep a state from being a
   const { program, model } = world('ping-pong');
   const never = {
     ...small.reportedInTheEnd,
-    missing: () => new Overdue({ nodes: [], must: 'do it', since: 'start' }, 'everything'),
+    missing: () => new Overdue({ nodes: [], must: 'do it', absent: { kind: 'output' }, since: 'start' }, 'everything'),
   } as WorldModel['properties'][number];
   const found = exploreModel({ ...model, network: 'set', properties: [never, odd.unbroken] }, program);
   expect([found.resting, summariseSearch(found).violated]).toEqual([3, { 'reported-in-the-end': 2 }]);

@@ -60,7 +60,7 @@ export class Transitions {
     this.ids = model.nodes.map((node) => node.id);
     this.durations = model.timers ?? 'any';
     const { crashes } = model;
-    this.crashable = this.ids.map((id) => crashes !== undefined && (crashes.nodes?.includes(id) ?? true));
+    this.crashable = this.ids.map((id) => crashes !== undefined && (crashes.among?.includes(id) ?? true));
   }
 
   // — lists —

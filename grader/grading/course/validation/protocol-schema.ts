@@ -90,6 +90,7 @@ const invariantFields = {
   exercised: described('a function that says whether a state has reached the goal', func),
   atEnd: optional(func),
   judgesStuckRuns: optional(flag),
+  judgesPrefixes: optional(flag),
 };
 
 export const property: Schema = shared(

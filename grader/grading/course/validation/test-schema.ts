@@ -112,7 +112,7 @@ const test = byKind<Suite.Test>(
       workload: optional(workload),
       requests: optional(requests),
       timers: optional(oneOf('any', 'ordered')),
-      crashes: optional(object({ most: number, nodes: optional(nodeIds), betweenHandlers: optional(flag) })),
+      crashes: optional(object({ most: number, among: optional(nodeIds), betweenHandlers: optional(flag) })),
       properties,
       prunes,
       ignoresPrunedSteps: optional(flag),

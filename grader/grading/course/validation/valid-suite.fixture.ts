@@ -56,7 +56,9 @@ const live: AnyProperty = {
   ...counting,
   kind: 'eventually',
   missing: (count) =>
-    count > 0 ? undefined : new Overdue({ nodes: ['b'], must: 'output', since: 'start' }, 'Nothing came.'),
+    count > 0
+      ? undefined
+      : new Overdue({ nodes: ['b'], must: 'output', absent: { kind: 'output' }, since: 'start' }, 'Nothing came.'),
 };
 
 const say = { type: 'say', value: 7 };
@@ -122,7 +124,7 @@ export const suite: Suite = {
       workload,
       requests: [{ at: 0, node: 'b', request: say }],
       timers: 'any',
-      crashes: { most: 1, nodes: ['a'] },
+      crashes: { most: 1, among: ['a'] },
       properties: [safe],
       prunes: [{ ...counting, when: (count) => count > 5 }],
       bounds: { states: 1000 },

@@ -95,7 +95,7 @@ describe.each(testsAndChecks(suite).map((it) => [it.id, it] as const))('damage t
   test('a misspelt kind, node, role or message type is named', () => {
     const isName = ({ path, value }: (typeof fields)[number]) =>
       typeof value === 'string' &&
-      /\b(kind|class|node|role|from|to|type|victim|fault|network|timers|up|among|sides|crashes\.nodes)(\.\d)*$/.test(
+      /\b(kind|class|node|role|from|to|type|victim|fault|network|timers|up|among|sides|crashes\.among)(\.\d)*$/.test(
         path.join('.'),
       );
     for (const { path, value } of fields.filter(isName))

@@ -222,8 +222,9 @@ const instruction = byKind<Instruction>('an instruction', {
     progress: optional(func),
     sinceRequestTo: optional(node),
     explain: optional(func),
+    blames: optional(nodeIds),
   },
-  never: { ...waiting, description },
+  never: { ...waiting, description, blames: optional(nodeIds) },
   may: waiting,
   assume: { ...waiting, description },
 });

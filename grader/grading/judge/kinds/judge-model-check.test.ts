@@ -26,7 +26,12 @@ const said = (word: string): AnyProperty =>
     initial: () => false,
     on: { output: (before, { value }) => before || value === word },
     missing: (is) =>
-      is ? undefined : new Overdue({ nodes: [], must: `say ${word}`, since: 'start' }, `nobody said ${word}`),
+      is
+        ? undefined
+        : new Overdue(
+            { nodes: [], must: `say ${word}`, absent: { kind: 'output' }, since: 'start' },
+            `nobody said ${word}`,
+          ),
   });
 
 const origin = { lab: '', suiteHash: '', sourceHash: '', program: '', manifest: { id: '', parts: [] } };
@@ -63,7 +68,7 @@ describe('liveness in a resting state', () => {
       node.storage.set('told', true);
     };
     const a: Part = { start, message: (node) => node.output('done') };
-    const { counterexample } = missing({ a, b: {} }, { crashes: { most: 1, nodes: ['a'] } });
+    const { counterexample } = missing({ a, b: {} }, { crashes: { most: 1, among: ['a'] } });
     expect(counterexample?.property).toBe('done-said');
   });
 

@@ -32,7 +32,7 @@ const atOnce = property<number>({
   ...invariant,
   on: { output: (count, { value }) => (value === 'hello' ? (wrong(count + 1) ?? 1) : count) },
 });
-const onPrefixes = property<number>({ ...invariant, atEnd: wrong, judgesStuckRuns: true });
+const onPrefixes = property<number>({ ...invariant, atEnd: wrong, judgesPrefixes: true });
 const atTheEnd = property<number>({ ...invariant, atEnd: wrong });
 const eventually = property<number>({ ...about('once'), ...counting, kind: 'eventually', missing: wrong });
 
@@ -85,7 +85,7 @@ test('generated programs, against the reference search with the rule judged at o
     {
       network: fc.constantFrom('set', 'multiset', 'fifo'),
       prunes: fc.constantFrom([], [], [atMostTimeouts(1)]),
-      crashes: fc.constant({ most: 1, nodes: ['b'] }),
+      crashes: fc.constant({ most: 1, among: ['b'] }),
     },
     { requiredKeys: ['network', 'prunes'] },
   );

@@ -24,7 +24,7 @@ export function requestFor(
   { nodes, absent, watched }: Awaited,
   handlers: readonly HandlerEvent[],
 ): HandlerEvent | undefined {
-  if (watched === undefined || absent?.kind !== 'output' || absent.pattern === undefined) return undefined;
+  if (watched === undefined || absent.kind !== 'output' || absent.pattern === undefined) return undefined;
   const fields = absent.pattern as Json; // the `fields` of a `Watch`
   const { after } = watched;
   const before = handlers.filter(({ n, node }) => n <= eventOf(after) && nodes.includes(node));
@@ -54,7 +54,7 @@ export function insteadOf(
   since: number | null,
 ): Instead | undefined {
   const own = handlers.filter(({ node }) => nodes.includes(node));
-  if (watched === undefined || absent === undefined || own.length === 0) return undefined;
+  if (watched === undefined || own.length === 0) return undefined;
   const { kind } = absent;
   const { after } = watched;
   const fields = (absent.pattern ?? null) as Json; // the `fields` of a `Watch`

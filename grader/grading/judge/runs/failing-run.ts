@@ -5,13 +5,13 @@ import type { NodePlan } from '../../../engine/simulator/plan.ts';
 import { RunState } from '../../../engine/simulator/run-state.ts';
 import { eventOf, type HandlerEvent, sentOf } from '../../../engine/trace/events.ts';
 
-interface Parts extends Pick<FailingRun, 'because' | 'violation' | 'events' | 'wait'> {
+interface Parts extends Pick<FailingRun, 'violation' | 'events' | 'wait'> {
   readonly plans: readonly NodePlan[];
   /** The numbers of the events of the facts. */
   readonly cited: readonly number[];
 }
 
-export function failingRunOf({ because, violation, events, wait, plans, cited }: Parts): FailingRun {
+export function failingRunOf({ violation, events, wait, plans, cited }: Parts): FailingRun {
   const state = new RunState(plans);
   const latest = new Map<NodeId, RanHandler>();
   const handlers: RanHandler[] = [];
@@ -27,7 +27,6 @@ export function failingRunOf({ because, violation, events, wait, plans, cited }:
   const { nodes } = state;
   const handlersOf: FailingRun['handlersOf'] = (node) => handlers.filter((it) => it.node === node);
   return {
-    because,
     violation,
     events,
     handlers,

@@ -1,7 +1,7 @@
 /** What a test keeps of a run that it has judged. It refers to no world, so it is small enough to cache. */
 import { wrongResult } from '../../../engine/base/results.ts';
 import type { AnyProperty } from '../../../engine/checkers/property.ts';
-import { judgesPrefixes, needsWholeRun } from '../../../engine/checkers/when-judged.ts';
+import { judgesStuckRuns, needsWholeRun } from '../../../engine/checkers/when-judged.ts';
 import type { Outcome } from '../../../engine/simulator/world-state.ts';
 import type { WorldTest } from '../../course/make-world.ts';
 import type { Metric } from '../../course/suite.ts';
@@ -50,5 +50,5 @@ function heldIn(test: WorldTest, { world: { outcome }, folds, violations, undeci
 /** Whether a run with this outcome has asked the rule all that it has to say. */
 function wasJudged(rule: AnyProperty, outcome: Outcome | undefined): boolean {
   if (outcome?.kind === 'finished') return true;
-  return judgesPrefixes(rule) ? outcome?.kind === 'overdue' : !needsWholeRun(rule);
+  return judgesStuckRuns(rule) ? outcome?.kind === 'overdue' : !needsWholeRun(rule);
 }

@@ -48,7 +48,7 @@ test.each<[string, Partial<Challenge>, string[]]>([
   ['message to itself', { crashes: { most: 1 } }, ['request c1', 'crash s1']],
   ['s1 is down', { crashes: { most: 1 } }, [...sent, 'crash s1', 'deliver c1 s1 add']],
   ['no such move', { crashes: { most: 1 } }, ['crash s1', 'crash c1']],
-  ['no such move', { crashes: { most: 1, nodes: ['s1'] } }, ['crash c1']],
+  ['no such move', { crashes: { most: 1, among: ['s1'] } }, ['crash c1']],
   ['no such move', {}, [...sent, 'request c1']],
   ['no such move', {}, [...sent, 'deliver c1 s1 add 2', 'deliver c1 s1 add 2']],
 ])('the last move is refused: %s (%#)', (words, changes, moves) => {

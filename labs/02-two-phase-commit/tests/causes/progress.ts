@@ -59,7 +59,8 @@ function neverVotes(story: Story, node: NodeId): string | undefined {
 
 export const abortedNeedlessly = withStory((story) => {
   const { coordinator, begin, delay, run } = story;
-  if (Object(run.violation.absent?.pattern).outcome !== 'commit') return undefined; // a script may accept either outcome
+  // A script may accept either outcome.
+  if (Object(run.violation.absent?.pattern).outcome !== 'commit') return undefined;
   const abort = story.run.handlersOf(coordinator).find((it) => story.says(it, 'abort'));
   if (abort === undefined || abort.boot !== begin.boot) return undefined;
   const votes = story.votes(abort.n);

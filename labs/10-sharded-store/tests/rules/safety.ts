@@ -151,7 +151,7 @@ export const strictlySerializable = typed<StoreTypes>().property<History>({
   initial: () => ({ calls: [], moments: 0 }),
   on: { request: noteRequest, output: noteAnswer },
   atEnd: judgeHistory,
-  judgesStuckRuns: true,
+  judgesPrefixes: true,
   ...goalOf({}),
 });
 

@@ -49,7 +49,7 @@ export function storeModel(part: Part, { id, title, requests, hasFailover = fals
     nodes: storeNodes(options, Object.keys(requests), hasFailover),
     network: 'set',
     workload: inPhases([phase]),
-    ...(hasFailover && { crashes: { most: 1, nodes: options.groups, betweenHandlers: true } }),
+    ...(hasFailover && { crashes: { most: 1, among: options.groups, betweenHandlers: true } }),
     properties: [unscored(strictlySerializable)],
     bounds: { states: 40_000 },
     fallbacks,

@@ -46,7 +46,7 @@ function logOf(view: NodeView): Log {
 const termAt = ({ entries, first }: Log, index: number): number => countOf(fieldsOf(entries[index - first]).term);
 
 /** Lab 05: each server's term and vote, and its log if the test prepared one. */
-export const elections: DrawPicture = (nodes, _sentence, violation) => {
+export const elections: DrawPicture = (nodes, violation) => {
   const logs = serversOf(nodes).map(logOf);
   const indices = indicesOf(logs, 0, violation);
   const rows = logs.map((log): PictureRow => {
@@ -78,7 +78,7 @@ export const elections: DrawPicture = (nodes, _sentence, violation) => {
  * Labs 06 and 07: entries, commit marks, snapshots and configurations. A violation whose sentence has an entry such as
  * `95@9` gives its `index` and `term` as details, and the legend then explains that notation.
  */
-export const logs = (nodes: readonly NodeView[], _sentence: string, violation?: DetailedViolation): Picture =>
+export const logs = (nodes: readonly NodeView[], violation?: DetailedViolation): Picture =>
   drawLogs(nodes, violation ? 1 : INDICES_MIN, violation);
 
 function drawLogs(nodes: readonly NodeView[], least: number, violation?: DetailedViolation): Picture {

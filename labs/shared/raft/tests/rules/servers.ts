@@ -103,7 +103,9 @@ export const eachHandler =
     return settled || judgement === true;
   };
 
-/** Removes the owed messages that this handler sends or cancels. Unless one is overdue, returns whether it sends one. */
+/**
+ * Removes the owed messages that this handler sends or cancels. Unless one is overdue, returns whether it sends one.
+ */
 function settle(handler: Handler, server: Server): Violation | boolean {
   const { owed, options } = server;
   const late = owed.find(({ since }) => isOverdue(options.heartbeatInterval, since, handler, server));
