@@ -4,7 +4,6 @@ import { firstOf, type NodeId, showName } from '#course';
 import type { Entry, Stamp } from '../../messages.ts';
 import { compare, isSame, type KeyAt, type Told } from '../rules/entries.ts';
 import {
-  blamed,
   entriesSentIn,
   type Handler,
   has,
@@ -13,6 +12,7 @@ import {
   ownSites,
   type Run,
   receivedIn,
+  siteIn,
   storedIn,
 } from './run.ts';
 
@@ -60,7 +60,7 @@ export function shortfallAt(run: Run, node: NodeId, key: string): string | undef
 
   let due: Due | undefined;
   for (const handler of run.handlersOf(node)) {
-    const { n, request, after, isBoot, isCutShort } = handler;
+    const { n, request, after, isBoot, event } = handler;
     const now = timeOf(handler);
     if (due !== undefined && now > due.activated + lifeOf(due) - slack) due = undefined;
     if (request !== undefined && request.type !== 'get' && request.type !== 'cycle' && request.key === key) {
@@ -68,8 +68,9 @@ export function shortfallAt(run: Run, node: NodeId, key: string): string | undef
       due = stamp ? { stamp, activated: now, handler, how: 'deletes the item' } : undefined;
     }
     for (const entry of receivedIn(handler)) if (entry.key === key) due = afterArrival(due, entry, handler);
-    if (isCutShort && due?.handler === handler) due = undefined;
-    if (due === undefined || isCutShort || after === null || !('dormant' in after)) continue;
+    if (event.cut && due?.handler === handler) due = undefined;
+    // A handler in which the site crashes reports no status, even if all its effects have happened.
+    if (due === undefined || event.cut || after === null || !('dormant' in after)) continue;
     const isActive = now < due.activated + tau1 - slack;
     if (now > due.activated + lifeOf(due) - slack || (isActive ? after.certificates !== 0 : countsAny(handler)))
       continue;
@@ -104,7 +105,7 @@ export function certificateNotKeptAnywhere(run: Run): string | undefined {
 export function certificateRestamped(run: Run): string | undefined {
   const key = keyIn(run);
   // The stamp of an interrupted deletion may show up for the first time when its certificate awakens.
-  if (run.handlers.some(({ request, isCutShort }) => request?.type === 'delete' && isCutShort)) return undefined;
+  if (run.handlers.some(({ request, event }) => request?.type === 'delete' && event.cut)) return undefined;
   const isNew = (entry: Told, { n }: Handler) =>
     !run.handlers.some((it) => (it.n <= n && has(receivedIn(it), entry)) || (it.n < n && has(storedIn(it), entry)));
   const restamps = run.handlers.find(
@@ -138,7 +139,7 @@ export function itemBlocked(run: Run): string | undefined {
   const key = keyIn(run);
   const { tau1 = 0 } = optionsOf(run);
   const arrival = run
-    .handlersOf(blamed(run))
+    .handlersOf(siteIn(run))
     .find((it) => timeOf(it) > tau1 && receivedIn(it).some((entry) => entry.key === key && entry.value !== null));
   return (
     arrival &&

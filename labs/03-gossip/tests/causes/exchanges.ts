@@ -5,7 +5,6 @@ import { compare, entriesOf, entryOf, isSame, show, type Told } from '../rules/e
 import { shortfallAt } from './certificates.ts';
 import { lostInRestart } from './database.ts';
 import {
-  blamed,
   type Handler,
   has,
   isWaiting,
@@ -14,6 +13,7 @@ import {
   type Run,
   receivedIn,
   restartSince,
+  siteIn,
   stalledTimer,
   storedIn,
 } from './run.ts';
@@ -45,7 +45,7 @@ function notKept(run: Run, node: NodeId, wanted: Told): string | undefined {
   const entry = `entry for ${showName(wanted.key)} with stamp ${show(wanted.stamp)}`;
   const stores = handlers.findLast((it) => has(storedIn(it), wanted));
   if (stores === undefined) {
-    const arrival = handlers.findLast((it) => has(receivedIn(it), wanted) && !it.isCutShort);
+    const arrival = handlers.findLast((it) => has(receivedIn(it), wanted) && !it.event.cut);
     if (arrival === undefined) return undefined;
     const own = entryIn(handlers.findLast((it) => it.n <= arrival.n && entryIn(it)));
     const facts = `The ${entry} reaches ${node} in #${arrival.n}, but ${node} does not output \`stored\` for it.`;
@@ -63,12 +63,12 @@ function notKept(run: Run, node: NodeId, wanted: Told): string | undefined {
 }
 
 export function entryNotKept(run: Run): string | undefined {
-  const [node, wanted] = [blamed(run), wantedIn(run)];
+  const [node, wanted] = [siteIn(run), wantedIn(run)];
   return node && wanted && notKept(run, node, wanted);
 }
 
 export function notMailed(run: Run): string | undefined {
-  const [node, wanted] = [blamed(run), wantedIn(run)];
+  const [node, wanted] = [siteIn(run), wantedIn(run)];
   const update = wanted && run.handlers.find((it) => it.request !== undefined && has(storedIn(it), wanted));
   if (!update || update.node === node) return undefined;
   const isMailed = run.handlers.some(({ sends }) =>
@@ -79,11 +79,11 @@ export function notMailed(run: Run): string | undefined {
 
 /** Follows the exchanges between the site that lacks an entry and those that have it. */
 export function notExchanged(run: Run): string | undefined {
-  const [node, wanted] = [blamed(run), wantedIn(run)];
+  const [node, wanted] = [siteIn(run), wantedIn(run)];
   if (node === undefined || wanted === undefined) return undefined;
   const stores = run.handlers.filter((it) => has(storedIn(it), wanted));
   const [origin] = stores;
-  const hasArrived = run.handlersOf(node).some((it) => has(receivedIn(it), wanted) && !it.isCutShort);
+  const hasArrived = run.handlersOf(node).some((it) => has(receivedIn(it), wanted) && !it.event.cut);
   if (origin === undefined || hasArrived || stores.some((it) => it.node === node)) return undefined;
   const stalled = firstOf([node, origin.node], (site) => stalledTimer(run, site));
   if (stalled !== undefined) return stalled;
@@ -164,7 +164,7 @@ export function sumsCollide(run: Run, { node, other, observed }: Collision): str
     return 'No sum in this run has more than four characters, which is too few. Use a hash of about 64 bits.';
   const unchanged = sides
     .map((handlers) => handlers.findLast((it) => storedIn(it).length > 0))
-    .find((it) => it && !it.isCutShort && sumOf(it.after) !== undefined && sumOf(it.after) === sumOf(it.before));
+    .find((it) => it && !it.event.cut && sumOf(it.after) !== undefined && sumOf(it.after) === sumOf(it.before));
   if (unchanged !== undefined)
     return `In #${unchanged.n}, ${unchanged.node} stores an entry, but the \`sum\` in its status stays the same.`;
   const [key, ...others] = [...new Set([...a.keys(), ...b.keys()])].filter((it) => {

@@ -2,11 +2,11 @@
 
 import { showName } from '#course';
 import { entryOf, isSame } from '../rules/entries.ts';
-import { blamed, type Handler, keyIn, optionsOf, type Run, receivedIn, storedIn } from './run.ts';
+import { type Handler, keyIn, optionsOf, type Run, receivedIn, siteIn, storedIn } from './run.ts';
 
-/** The life of the rumour that the violation names, at the site that it blames, from the handler that stored it. */
+/** The life of the rumour that the violation is about, at its site, from the handler that stored it. */
 function rumourIn(run: Run) {
-  const [node, key] = [blamed(run), keyIn(run)];
+  const [node, key] = [siteIn(run), keyIn(run)];
   if (node === undefined || key === undefined) return undefined;
   const all = run.handlersOf(node);
   const entryIn = (it: Handler) => storedIn(it).findLast((entry) => entry.key === key);

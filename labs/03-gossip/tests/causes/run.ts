@@ -10,8 +10,8 @@ export type Handler = RanHandler<GossipTypes>;
 export const ownSites = ({ nodes }: Run): NodeId[] => nodes.map(({ node }) => node).filter((it) => !isScripted(it));
 export const optionsOf = ({ nodes }: Run): GossipTypes['options'] => nodes[0]?.options ?? {};
 
-/** The site that the violation is about. */
-export const blamed = ({ violation }: Run): NodeId | undefined => violation.nodes[0];
+/** The site that the violation is about. In a wait it is the one that is stuck, even if another is to blame. */
+export const siteIn = ({ wait, second }: Run): NodeId | undefined => wait?.nodes[0] ?? second?.node;
 
 export const isWaiting = ({ wait }: Run): boolean => wait !== undefined;
 

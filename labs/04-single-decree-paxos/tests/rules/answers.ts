@@ -110,12 +110,12 @@ export const hidesAcceptance = violationKind(
   ({ node, accepted, status }: { node: NodeId; accepted: Proposal; status: AcceptorStatus }) =>
     `${node} accepted ${show(accepted)}. Its status says that it has accepted ${show(status.accepted)}.`,
 );
-export const refusesFalsely = violationKind(
+const refusesFalsely = violationKind(
   ({ node, refusal, promised }: { node: NodeId; refusal: { n: number; promised: number }; promised: number }) =>
     `${node} refuses ${refusal.n} because it has promised ${refusal.promised}, but it has actually promised ` +
     `${promised || 'nothing'}.`,
 );
-export const tellsOtherLearner = violationKind(
+const tellsOtherLearner = violationKind(
   ({ node, to }: { node: NodeId; to: NodeId }) =>
     `${node} tells ${to} what it accepts, but there is a distinguished learner.`,
 );
