@@ -2,7 +2,7 @@
 import { allow, type Deployment, type KeyValueStore, type OptionRanges } from '#course';
 import { leads, replacement, servers, timingRanges } from '../../05-raft-election/tests/cluster.ts';
 import type { Output, Status } from '../messages.ts';
-import { protocol } from './protocol.ts';
+import { protocol } from './parts.ts';
 import { linearizableStore } from './rules/linearizable.ts';
 import { promises } from './worlds/domain.ts';
 

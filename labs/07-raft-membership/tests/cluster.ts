@@ -3,7 +3,7 @@ import { type Deployment, numbered, type Operator } from '#course';
 import { leads, replacement, servers } from '../../05-raft-election/tests/cluster.ts';
 import { columns, ranges, replication, store } from '../../06-raft-replication/tests/cluster.ts';
 import type { Output, Status } from '../messages.ts';
-import { protocol } from './protocol.ts';
+import { protocol } from './parts.ts';
 
 /** Machines that start outside the cluster, so that there is something to add. */
 const SPARE = 2;

@@ -7,7 +7,6 @@ export * from '#lab/06-raft-replication';
 export {
   clientsStillAnswered,
   harmIn,
-  type MembershipTypes,
   partA,
   partB,
   partC,
@@ -16,7 +15,8 @@ export {
   partMixed,
   protocol,
   stormRules,
-} from './protocol.ts';
+} from './parts.ts';
+export type { MembershipTypes } from './protocol.ts';
 export * from './rules/answers.ts';
 export * from './rules/changes.ts';
 export { REPLY_WITHIN } from './rules/clients.ts';

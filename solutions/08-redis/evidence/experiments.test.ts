@@ -19,7 +19,7 @@ import { renderText } from '../../../grader/views/reports/text.ts';
 import { renderHtml } from '../../../grader/web/report/html.ts';
 import type { Output } from '../../../labs/06-raft-replication/messages.ts';
 
-import { protocol } from '../../../labs/06-raft-replication/tests/protocol.ts';
+import { protocol } from '../../../labs/06-raft-replication/tests/parts.ts';
 import {
   type Answers,
   columnOf,

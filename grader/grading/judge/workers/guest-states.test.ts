@@ -150,7 +150,7 @@ test.each([
   expect(new Set(states).size).toBeGreaterThan(300);
 
   const head =
-    `import { mutexProtocol } from './labs/${LAB}/tests/rules/protocols.ts';\n` +
+    `import { mutexProtocol } from './labs/${LAB}/tests/protocol.ts';\n` +
     `const three = { ...${JSON.stringify({ ...three, protocol: null })}, protocol: mutexProtocol };`;
   const [guestFile, workerFile] = await Promise.all(
     [

@@ -1,7 +1,7 @@
 /** The scenarios that try the liberties of `liberties.ts`, or give a program the occasion to take them. */
 import { type NodePlan, type Rule, type Script, script, type Test, times } from '#course';
 import * as raft from '#lab/shared/raft';
-import type { part } from '../protocol.ts';
+import type { part } from '../parts.ts';
 import { readConfirmed } from '../rules/replies.ts';
 import { INTERVAL, reliable, servers } from './clusters.ts';
 import { LARGE, ranges } from './domain.ts';
