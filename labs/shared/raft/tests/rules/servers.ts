@@ -103,13 +103,12 @@ export const eachHandler =
     return settled || judgement === true;
   };
 
-/**
- * Removes the owed messages that this handler sends or cancels. Unless one is overdue, returns whether it sends one.
- */
+/** Removes the owed messages that this handler sends or cancels. Unless one is overdue: whether it sends one. */
 function settle(handler: Handler, server: Server): Violation | boolean {
   const { owed, options } = server;
   const late = owed.find(({ since }) => isOverdue(options.heartbeatInterval, since, handler, server));
   if (late !== undefined) {
+    server.owed = []; // lab 07's `onlyIn` may excuse this handler, and then the rule goes on
     const { must, absent, since, description } = late;
     return new Overdue({ nodes: [handler.node], must, absent, since: since.ref }, description);
   }
