@@ -18,7 +18,9 @@ export function stalled(run: Run): string | undefined {
   const asked = ofOperator ?? awaitedClient(run);
   const request = ofOperator && operatorRequestIn(ofOperator);
   const isWaitedFor = ({ node }: View) =>
-    involves(run.violation, node) || (request !== undefined && serversIn(request).includes(node));
+    run.wait?.nodes.includes(node) ||
+    involves(run.violation, node) ||
+    (request !== undefined && serversIn(request).includes(node));
   const named = run.nodes.filter(isWaitedFor);
   const notLeading =
     asked?.before && asked.before.role !== 'leader'

@@ -89,7 +89,7 @@ function excuseToReset(handler: Handler): string | undefined {
 }
 
 /** What shows that a server has timed out. */
-export function electionStart({ node, before }: Handler, server: Server): Absence {
+function electionStart({ node, before }: Handler, server: Server): Absence {
   if (isAlone(configurationIn(before, server), node)) return { kind: 'status', pattern: { role: 'leader' } };
   return messageTo(null, { type: server.options.preVote ? 'preVote' : 'requestVote' });
 }
