@@ -13,6 +13,8 @@ export interface Scope {
   protocol?: Protocol;
   /** Node → role. */
   nodes?: ReadonlyMap<string, string>;
+  /** Whether this is the world of a seed other than 1, which the lab's author may never have seen. */
+  readonly isLaterWorld?: boolean;
 }
 
 export interface Schema {

@@ -157,7 +157,7 @@ export const stepCheckProblem = (check: Suite.StepCheck, lab: Scope): string | u
 /** The first mistake in the world of this seed, or in its workload's `init`. The test's fields must be valid. */
 export function worldProblem(value: Suite.Test, seed: number, lab: Scope): string | undefined {
   if (value.kind === 'property-test') return undefined;
-  const scope: Scope = { ...lab, protocol: value.protocol };
+  const scope: Scope = { ...lab, protocol: value.protocol, isLaterWorld: seed !== 1 };
   if (value.kind === 'model-check')
     return nodes.problem(value.nodes, 'nodes', scope) ?? initProblem(value, 'workload', scope);
   const path = value.kind === 'scenario' ? 'world' : 'world(…)';

@@ -192,6 +192,26 @@ test('a world that is invalid only for a later seed is named if its run throws o
   expect(stormWithLater({ plan: { ...plan, request: requests } })).toContain(`${named}request is not a known field`);
 });
 
+test("a later seed's filter may name only nodes that its world lacks", () => {
+  const withFilter = (to: string | string[]) => ({
+    plan: { ...world.plan, network: { delay: 1, filters: [{ to, then: { kind: 'drop' } }] } },
+  });
+  const validate = (to: string | string[], seed: number) => () => {
+    const tests = testsAndChecks(
+      suiteWith(
+        'stormy',
+        ['world'],
+        setTo(() => withFilter(to)),
+      ),
+    );
+    for (const storm of tests.filter(({ id }) => id === 'stormy')) worldValidator(tests)(storm, seed);
+  };
+  for (const to of ['c', ['c', 'd']]) {
+    expect(validate(to, 1)).toThrow('is "c", but');
+    expect(validate(to, 2)).not.toThrow();
+  }
+});
+
 test('a world must depend only on its seed', () => {
   let until = 200;
   expect(lastLine('stormy', 'world', () => ({ plan: { ...world.plan, until: until++ } }))).toContain('different plans');

@@ -77,11 +77,15 @@ export const nodes = refined<readonly Plan.NodePlan[]>(list(nodePlan), (plans, p
   return undefined;
 });
 
-/** Worlds of different sizes may share a match, so only one node of a list has to exist. */
-const someNodes = refined<readonly string[]>(list(text), (ids, path, scope) =>
-  ids.length === 0 || ids.some((id) => scope.nodes?.has(id)) ? undefined : nodeIds.problem(ids, path, scope),
-);
-const ends = either('a node, or a list of nodes', (value) => (Array.isArray(value) ? someNodes : node));
+/**
+ * Worlds of different sizes may share a match, so only one of its nodes has to exist. A match without any is probably
+ * misspelt, but does no harm. So only the first world is refused for it: a rare seed must not stop a grading.
+ */
+const ends = refined<string | readonly string[]>(oneOrMore(text), (given, path, scope) => {
+  const ids = [given].flat();
+  if (scope.isLaterWorld || ids.length === 0 || ids.some((id) => scope.nodes?.has(id))) return undefined;
+  return oneOrMore(node).problem(given, path, scope);
+});
 
 const matchFields: Fields<Plan.MessageMatch> = {
   from: optional(ends),

@@ -179,8 +179,9 @@ const judgeOne = (testJob: TestJob, job: LabJob, suite: Suite, session: GradingS
   judgeWithLiberties(testJob, job, suite, (it) => judgeAsGiven(it, job, session));
 
 /**
- * Validating every world would slow a storm down. It is enough to validate the first, and any in which something goes
- * wrong: no program is then blamed for a world that is not valid. Throws a CourseError for a mistake in the test.
+ * Validating every world would slow a storm down. It is enough to validate that of seed 1, which the author has seen,
+ * and any in which something goes wrong: no program is then blamed for a world that is not valid, and one that passes
+ * gets its grade with any course key. Throws a CourseError for a mistake in the test.
  */
 function judgeAsGiven(testJob: TestJob, job: LabJob, session: GradingSession): JudgedTest {
   const { test, seeds } = testJob;
@@ -190,7 +191,7 @@ function judgeAsGiven(testJob: TestJob, job: LabJob, session: GradingSession): J
     runsDone = done;
     testJob.onRun(done);
   };
-  validate(seeds[0]);
+  validate(1);
   const runner = session.runner();
   let found: JudgedTest;
   try {
