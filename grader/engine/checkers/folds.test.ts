@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { micros } from '../base/time.ts';
-import { Violation } from '../trace/violation.ts';
+import { Overdue, Violation } from '../trace/violation.ts';
 import { Folds } from './folds.ts';
 import { inherited, keptRules } from './inherited.ts';
 import { type AnyProperty, contextOf, property } from './property.ts';
@@ -48,6 +48,15 @@ test.each([false, true])('only the first inherited violation counts, and names i
   expect(violationsIn(folds)).toEqual(['old-safety-kept at 6']);
   expect(folds.violated[0]?.violation.because).toBe('Crashed. This is crash-3, one of the rules from lab 1.');
   expect(properties.map((it) => folds.reached(it))).toEqual([true]);
+});
+
+test('an inherited wait keeps all its data', () => {
+  const subject = { kind: 'send', in: 2 } as const;
+  const late = new Overdue({ nodes: ['s1'], must: 'stop', absent: { kind: 'output' }, since: 2, subject }, 'Late.');
+  const waits: AnyProperty = { ...atMost(1), on: { crash: () => late } };
+  const kept = keptRules('old', 'lab 1', about);
+  const { violated } = run(inherited({ kept, from: 'lab 1', notes: '', properties: [waits], goalOf: waits }), true);
+  expect(violated[0]?.violation).toMatchObject({ evidence: late.evidence, awaited: late.awaited });
 });
 
 test('a property cannot inherit one that inherits', () => {
