@@ -130,7 +130,7 @@ export class ScriptRunner implements Director {
       ? undefined
       : {
           kind: 'unmet-assumption',
-          because: `The run ended with ${left} of the script's ${this.instructions.length} steps remaining.`,
+          because: `The run ended with ${left} of the script's ${this.instructions.length} instructions remaining.`,
         };
   }
 

@@ -1,6 +1,6 @@
 /**
  * Lab 06, all parts: a follower starts from the largest state that the handout promises. Few runs of a storm are this
- * large, so these scenarios make sure that a size limit is caught whatever the student's seeds.
+ * large, so these scenarios make sure that a size limit is caught whatever the seeds.
  */
 import { script, type Test } from '#course';
 import * as raft from '#lab/06-raft-replication';

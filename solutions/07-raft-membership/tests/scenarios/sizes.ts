@@ -1,6 +1,6 @@
 /**
  * Lab 07 A: servers start from the largest state that the handout promises. Few runs of a storm are this large, so
- * these scenarios make sure that a size limit is caught whatever the student's seeds.
+ * these scenarios make sure that a size limit is caught whatever the seeds.
  */
 import { script, type Test, times } from '#course';
 import * as raft from '#lab/07-raft-membership';
