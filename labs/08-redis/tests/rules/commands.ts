@@ -71,10 +71,11 @@ export const acceptsWriteAlone = violationKind(
     `and in this boot ${noReplicaBut(heard)} had reported recently.`,
 );
 
-type WaitAnswer = { node: NodeId; wait: CommandOf<'wait'>; reply: Reply };
+/** `wanted`: how many replicas the client asked for. */
+type WaitAnswer = { node: NodeId; id: number; wanted: number; reply: Reply };
 
-const showAnswer = ({ node, wait, reply }: WaitAnswer): string =>
-  `${node} answered wait ${wait.id} with ${reply.type === 'waited' ? reply.replicas : showReply(reply)}`;
+const showAnswer = ({ node, id, reply }: WaitAnswer): string =>
+  `${node} answered wait ${id} with ${reply.type === 'waited' ? reply.replicas : showReply(reply)}`;
 
 export const waitsDespiteReplicas = violationKind(
   (it: Late & { id: number }) => `${hadTime(it)}, but did not answer wait ${it.id}, which had enough replicas.`,
@@ -87,7 +88,7 @@ export const timesOutLate = violationKind(
     `${node} let wait ${id} block for ${ms(waited)} instead of ${ms(timeout)}.`,
 );
 export const timesOutEarly = violationKind(
-  (it: WaitAnswer) => `${showAnswer(it)} before its timeout, although the client wanted ${it.wait.replicas}.`,
+  (it: WaitAnswer) => `${showAnswer(it)} before its timeout, although the client wanted ${it.wanted}.`,
 );
 export const unblocksAsMaster = violationKind(
   (it: WaitAnswer) => `${showAnswer(it)}, although it had been a master ever since that wait arrived.`,
@@ -244,7 +245,7 @@ export class CommandMonitor extends NodeMonitor<ServerTypes, null, RuleId> {
   private judgeWait(wait: Wait, output: Output): void {
     const { reign, write, timeout } = wait;
     const reply = output.value;
-    const answer = { node: this.self, wait, reply };
+    const answer = { node: this.self, id: wait.id, wanted: wait.replicas, reply };
     const fail = (evidence: HandlerEvidence, description: Description) =>
       this.fail('wait-answered', evidence, description, wait);
     if (reply.type !== 'waited') {
@@ -253,7 +254,7 @@ export class CommandMonitor extends NodeMonitor<ServerTypes, null, RuleId> {
       else if (reign === this.reign) fail(wrongOutput(output), unblocksAsMaster(answer));
       return;
     }
-    this.judgeCount(wait, output, reply.replicas);
+    this.judgeCount(wait, output, answer, reply.replicas);
     if (write !== undefined && reply.replicas > 0) this.exercised('wait-honest');
     this.exercised('wait-answered');
     if (reply.replicas >= wait.replicas || reign !== this.reign) return;
@@ -266,12 +267,11 @@ export class CommandMonitor extends NodeMonitor<ServerTypes, null, RuleId> {
       );
   }
 
-  private judgeCount(wait: Wait, output: Output, count: number): void {
+  private judgeCount(wait: Wait, output: Output, answer: WaitAnswer, count: number): void {
     const { reign, write } = wait;
     const hasWritten = write?.reign === reign;
     const having = [...this.reports.keys()].filter((it) => !hasWritten || (reign.highest.get(it) ?? 0) >= write.offset);
     if (count <= having.length) return;
-    const answer = { node: this.self, wait, reply: output.value };
     const description = hasWritten
       ? countsTooMany({ ...answer, having, isDemoted: reign !== this.reign })
       : `${showAnswer(answer)}, but ${noReplicaBut(having)} had reported to it in this boot.`;

@@ -146,14 +146,10 @@ function relevant(operations: readonly Operation<RowOperation>[]): Operation<Row
 }
 
 const rowCauses: LikelyCauses = [
-  causeOf(
-    conflictingOperations,
-    (run: why.Run, { first, second }) =>
-      why.wrongRow(
-        run,
-        [first, second].map(({ input }) => (input as RowOperation).id),
-      ), // the model's inputs
-  ),
+  causeOf(conflictingOperations, (run: why.Run, { first, second }) => {
+    const ids = [first, second].map(({ input }) => (input as RowOperation).id); // the model's inputs
+    return why.wrongRow(run, ids);
+  }),
   (run: why.Run) => why.wrongRow(run, []),
 ];
 

@@ -9,7 +9,7 @@ export const isChange = (output: { readonly type: string }): output is FileChang
 export const pairsIn = (records: readonly FileRecord[]): Pair[] =>
   records.map((it) => (Array.isArray(it) ? it : [JSON.stringify(it), '']));
 
-/** Changes `files` in index, and keeps them sorted. */
+/** Changes `files` in place, and keeps them sorted. */
 export function applyChange(files: Files, change: FileChange): void {
   const take = (name: string) => {
     const index = files.findIndex((it) => it.name === name);
