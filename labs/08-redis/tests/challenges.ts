@@ -84,7 +84,7 @@ export const confirmedAndLost: Challenge = {
   network: 'multiset',
   prunes: [repeatedPsync, earlyOrder],
   requests: [
-    ...[redis.set(1, 'x'), redis.wait(2, 1, PERIOD)].map((request, at) => ({ at, node: 'a', request })),
+    ...[redis.set(1, 'x'), redis.waitCommand(2, 1, PERIOD)].map((request, at) => ({ at, node: 'a', request })),
     ...['c', 'b', 'a'].map((id, at) => ({ at, node: 'op', request: redis.replicaOf(id, id === 'c' ? null : 'c') })),
   ],
 };

@@ -37,7 +37,7 @@ const commands = (nodes: NodeId[], ...keys: string[]) => [
   ...keys.map((key) => button(`set ${key}`, nodes, (id) => redis.set(id, key))),
   ...keys.map((key) => button(`get ${key}`, nodes, (id) => redis.get(id, key))),
 ];
-const waits = [1, 2].map((count) => button(`wait ${count}`, abc, (id) => redis.wait(id, count, PERIOD)));
+const waits = [1, 2].map((count) => button(`wait ${count}`, abc, (id) => redis.waitCommand(id, count, PERIOD)));
 const orders = abc.flatMap((master) => [
   button(`promote ${master}`, ['op'], () => redis.replicaOf(master, null)),
   ...abc

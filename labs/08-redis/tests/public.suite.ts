@@ -83,7 +83,7 @@ const streams = (master: string, firstId: number) => [
   wait(2.3 * PERIOD),
   [firstId, firstId + 2].flatMap((id) => [
     replies(master, set(id, 'x'), ok),
-    replies(master, redis.wait(id + 1, 2, PERIOD), { type: 'waited', replicas: 2 }, PERIOD / 4),
+    replies(master, redis.waitCommand(id + 1, 2, PERIOD), { type: 'waited', replicas: 2 }, PERIOD / 4),
   ]),
 ];
 

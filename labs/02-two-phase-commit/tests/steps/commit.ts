@@ -38,7 +38,7 @@ const withDelay = (ms: number) => lab.bankOf([{ 'p1.a': 100 }, { 'p2.a': 100 }],
 const ODD_ID = 't 2:a/b-c';
 
 const commits = (node: string, tx = 't1') => reports(node, 'commit', 'Nobody has a reason to vote no', SOON, tx);
-const tells = (to: string, outcome: lab.Outcome, within = SOON) =>
+const announces = (to: string, outcome: lab.Outcome, within = SOON) =>
   expect(
     sends('c', to, { type: 'decision', tx: 't1', outcome }),
     within,
@@ -199,7 +199,7 @@ export const commitChecks = [
         transfer,
         begins('t2', lab.transfer(1, 'p2.b', 'p3.b')),
         commits('c'),
-        both.map((to) => tells(to, 'commit')),
+        both.map((to) => announces(to, 'commit')),
         commits('c', 't2'),
       ],
       { filters: [noDecisions] },
@@ -245,7 +245,7 @@ export const commitChecks = [
       [
         begins('t1', { ...lab.transfer(500, 'p2.a', 'p1.a'), p3: [read('p3.a')] }),
         reports('c', 'abort', 'p2 votes no'),
-        tells('p1', 'abort'),
+        announces('p1', 'abort'),
         never(
           sendsMatching({ to: ['p2', 'p3', 'p4'], type: 'decision' }),
           SOON,
@@ -257,7 +257,9 @@ export const commitChecks = [
         properties: [forcesAtMost('c', 0, 'c should force no record for an abort.')],
       },
     ),
-    bank('Who hears of an abort', [overdraft, tells('p1', 'abort')], { filters: [filters.delay({ from: 'p1' }, 3)] }),
+    bank('Who hears of an abort', [overdraft, announces('p1', 'abort')], {
+      filters: [filters.delay({ from: 'p1' }, 3)],
+    }),
     bank(
       'Deciding twice',
       [overdraft, never(decides('c', 't1', 'commit'), SOON, "p2 voted no, so p1's late yes should not commit t1.")],
@@ -272,9 +274,13 @@ export const commitChecks = [
     }),
   ]),
   ...lessonStep('B5', 'Time out', 'coordinator.ts', [
-    bank('Setting the timer', [transfer, reports('c', 'abort', "p2's vote is missing", LATER), tells('p1', 'abort')], {
-      filters: [filters.drop({ to: 'p2' }), noInquiries],
-    }),
+    bank(
+      'Setting the timer',
+      [transfer, reports('c', 'abort', "p2's vote is missing", LATER), announces('p1', 'abort')],
+      {
+        filters: [filters.drop({ to: 'p2' }), noInquiries],
+      },
+    ),
     bank('Setting the timer', [transfer, reports('c', 'abort', 'No vote arrives', LATER)], {
       filters: [filters.drop({})],
     }),
@@ -515,7 +521,7 @@ export const commitChecks = [
       'When to stop',
       [
         mixed,
-        both.map((to) => tells(to, 'commit')),
+        both.map((to) => announces(to, 'commit')),
         never(
           sendsMatching({ type: 'decision' }),
           2 * LATER,
@@ -528,7 +534,7 @@ export const commitChecks = [
       'When to stop',
       [
         transfer,
-        tells('p1', 'commit'),
+        announces('p1', 'commit'),
         never(
           sendsMatching({ to: 'p1', type: 'decision' }),
           290,
@@ -545,7 +551,7 @@ export const commitChecks = [
         wait(LATER),
         release({ to: 'c' }),
         answers('c', 'commit', 'Only p2 has acknowledged the commit'),
-        tells('p1', 'commit', 2 * LATER),
+        announces('p1', 'commit', 2 * LATER),
       ],
       {
         filters: [

@@ -75,7 +75,7 @@ export function columnOf(answers: Answers, replicas = 0): Record<string, string>
 }
 
 const requests = operations.flatMap(({ at, node, id, key, isWrite }) => {
-  const waits = [1, 2].map((replicas) => redis.wait(id + replicas, replicas, PERIOD / 2));
+  const waits = [1, 2].map((replicas) => redis.waitCommand(id + replicas, replicas, PERIOD / 2));
   const commands = isWrite ? [redis.set(id, key), ...waits] : [redis.get(id, key)];
   return commands.map((request, i) => ({ at: at + i / 100, node, request }));
 });

@@ -62,7 +62,7 @@ const waitBegins = [
   synchronise,
   hold(copiesTo('b')),
   write('a', 1, 'x'),
-  ask('a', redis.wait(2, 1, 20 * PERIOD)),
+  ask('a', redis.waitCommand(2, 1, 20 * PERIOD)),
   wait(PERIOD / 4),
 ];
 const waitConfirms = expect(

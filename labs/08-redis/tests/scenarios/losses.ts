@@ -47,7 +47,10 @@ const partition = (one: string, others: string[], { at, until = AFTER_THE_END }:
 });
 const at = (time: number, node: string, request: Command) => ({ at: time * PERIOD, node, request });
 const write = (node: string, time: number) => at(time, node, redis.set(1, 'x'));
-const confirmed = (node: string, time: number) => [write(node, time), at(time + 0.1, node, redis.wait(2, 1, PERIOD))];
+const confirmed = (node: string, time: number) => [
+  write(node, time),
+  at(time + 0.1, node, redis.waitCommand(2, 1, PERIOD)),
+];
 const read = (node: string, time: number) => at(time, node, redis.get(3, 'x'));
 const monitored = (...ids: string[]) => [...redis.servers(ids), ...redis.sentinels(1, ids)];
 

@@ -14,7 +14,6 @@ import {
   listsOnly,
   NEXT_PERIOD,
   ok,
-  P,
   SOON,
   scriptedExcept,
   tells,
@@ -23,7 +22,7 @@ import {
 } from './common.ts';
 
 const { ask, crash, expect, hold, may, never, output, reboot, restart, sends, sendsMatching, status, wait } = script;
-const { get, set } = redis;
+const { get, set, PERIOD } = redis;
 
 const hashes = (hint: string, keys: string[]) =>
   withHint(hint, {
@@ -41,7 +40,7 @@ const claims = {
 const SLOTS = 4;
 const successor = (owner: NodeId, epoch = 4) => ({ ...claims.a1, owner, epoch });
 
-/** Only the `real` nodes run your code. `nodeTimeout` is 2 P. */
+/** Only the `real` nodes run your code. `nodeTimeout` is 2 PERIOD. */
 function cluster(real: NodeId[], sizes = [3, 1, 1]) {
   const shards = redis.shardsOf(sizes);
   const nodes = scriptedExcept(real, redis.cluster(shards, { slots: redis.slotTable(shards, SLOTS) }));
@@ -83,19 +82,19 @@ const follows = (node: NodeId, master: NodeId) => [
 const keyOfA = redis.keyIn(0, SLOTS);
 const keyOfB = redis.keyIn(1, SLOTS);
 /** Long enough for a node that has found a majority to start serving. */
-const joins = wait(6 * P);
+const joins = wait(6 * PERIOD);
 const isDown = (node: NodeId, id: number, situation: string) =>
   answers(node, get(id, keyOfB), error('CLUSTERDOWN'), situation);
 const redirects = (node: NodeId, owner: NodeId) =>
   answers(node, get(9, keyOfA), { type: 'moved', slot: 0, node: owner }, `${node} knows that ${owner} owns the slot`);
 
 /** Long enough for any design to suspect a silent node. */
-const timesOut = wait(4.2 * P);
+const timesOut = wait(4.2 * PERIOD);
 const listsSuspect = (node: NodeId) =>
   sendsMatching({ from: 'b1', type: 'heartbeat', where: (it) => Object(it).suspects.includes(node) });
 const flags = (node: NodeId, failed = 'a1') => status(node, (it) => Object(it).failed.includes(failed));
 const neverFlags = (node: NodeId, situation: string) =>
-  never(flags(node), 6 * P, `${situation}, but ${node} flagged a1.`);
+  never(flags(node), 6 * PERIOD, `${situation}, but ${node} flagged a1.`);
 const failOfA1 = { type: 'fail', node: 'a1' } as const;
 const learnsOfFailure = (node: NodeId) => [timesOut, tells('c1', node, failOfA1)];
 
@@ -125,17 +124,17 @@ const standsIn = (epoch: number, within: number) =>
   );
 const neverStands = (within: number, situation: string) =>
   never(sendsMatching({ from: 'a2', type: 'askFailover' }), within, `${situation}, but a2 asked for votes.`);
-const stands = [masterFails, standsIn(4, 4 * P)];
-const standsAgain = standsIn(5, 12 * P);
+const stands = [masterFails, standsIn(4, 4 * PERIOD)];
+const standsAgain = standsIn(5, 12 * PERIOD);
 const vote = (from: NodeId, epoch = 4) => tells(from, 'a2', { type: 'vote', epoch });
 const wins = [
   stands,
   vote('b1'),
   vote('c1'),
-  gossips('a2', { claim: successor('a2') }, 'Two of three masters voted for a2', 2.5 * P),
+  gossips('a2', { claim: successor('a2') }, 'Two of three masters voted for a2', 2.5 * PERIOD),
 ];
 const staysReplica = (situation: string) =>
-  never(status('a2', { master: null }), P, `${situation}, but a2 became a master.`);
+  never(status('a2', { master: null }), PERIOD, `${situation}, but a2 became a master.`);
 
 const takesOver = [ask('a2', { type: 'takeover' }), wait(1)];
 const keepsEpoch = (node: NodeId, situation: string) =>
@@ -228,7 +227,7 @@ export const clusterSteps = [
       gossips('b1', { offset: 1 }, 'b1 accepted a write'),
       answers('b1', get(2, keyOfB), value('v1'), 'b1 has set the key'),
       answers('b1', set(3, keyOfA), { type: 'moved', slot: 0, node: 'a1' }, 'b1 does not own the slot'),
-      ask('b1', redis.wait(4, 1, SOON)),
+      ask('b1', redis.waitCommand(4, 1, SOON)),
       expect(output('b1', { type: 'waited', id: 4 }), NEXT_PERIOD, 'A `wait` timed out, but b1 did not answer it.'),
     ]),
     a2('Routing a command', [hears('a2', 'a1'), hears('a2', 'c1'), joins, redirects('a2', 'a1')]),
@@ -254,11 +253,11 @@ export const clusterSteps = [
       redirects('b1', 'a2'),
     ]),
     b1('Serving as soon as the majority is back', [
-      wait(3 * P),
+      wait(3 * PERIOD),
       reboot('b1'),
       tells('c1', 'b1', heartbeat(claims.c1)),
       isDown('b1', 1, 'b1 has only just booted'),
-      wait(7.5 * P),
+      wait(7.5 * PERIOD),
       hears('b1', 'c1'),
       wait(3),
       isDown('b1', 2, 'b1 has only just regained its majority'),
@@ -275,24 +274,26 @@ export const clusterSteps = [
   ]),
   ...lessonStep('C4', 'Flag', 'cluster-node.ts', [
     b1('Listing the suspects', [
-      wait(3 * P),
+      wait(3 * PERIOD),
       reboot('b1'),
       hears('b1', 'c1'),
       tells('a1', 'b1', heartbeat(claims.a1)),
       never(
         sendsMatching({ from: 'b1', type: 'heartbeat', where: (it) => Object(it).suspects.length > 0 }),
-        2 * P - 4,
+        2 * PERIOD - 4,
         'b1 suspected a node less than `nodeTimeout` after its own boot.',
       ),
-      expect(listsSuspect('a1'), 6 * P, 'a1 fell silent, but no `heartbeat` from b1 listed it in `suspects`.'),
+      expect(listsSuspect('a1'), 6 * PERIOD, 'a1 fell silent, but no `heartbeat` from b1 listed it in `suspects`.'),
       expect(listsSuspect('a2'), NEXT_PERIOD, 'b1 has never heard from a2, but did not list it in `suspects`.'),
       never(listsSuspect('c1'), INSTANT, 'b1 listed c1 in `suspects`, although its heartbeats keep arriving.'),
       never(listsSuspect('b1'), INSTANT, 'b1 listed itself in `suspects`.'),
     ]),
     b1('From suspicion to FAIL', [
       hears('b1', 'c1', ['a1']),
-      expect(flags('b1'), 6 * P, 'a1 is silent, and c1 reports it too, but b1 did not add it to `failed`.'),
-      ['a2', 'c1'].map((to) => expect(sends('b1', to, failOfA1), 2 * P, `b1 flagged a1, but sent ${to} no \`fail\`.`)),
+      expect(flags('b1'), 6 * PERIOD, 'a1 is silent, and c1 reports it too, but b1 did not add it to `failed`.'),
+      ['a2', 'c1'].map((to) =>
+        expect(sends('b1', to, failOfA1), 2 * PERIOD, `b1 flagged a1, but sent ${to} no \`fail\`.`),
+      ),
     ]),
     b1('From suspicion to FAIL', [
       hears('b1', 'a1'),
@@ -332,9 +333,13 @@ export const clusterSteps = [
     b1('Never clearing the flag', [
       learnsOfFailure('b1'),
       repeats('a2', 'b1', heartbeat(claims.a1)),
-      never(listsOnly('b1', 'failed', []), P, "b1 cleared a1's flag, although it heard only from a1's replica."),
+      never(listsOnly('b1', 'failed', []), PERIOD, "b1 cleared a1's flag, although it heard only from a1's replica."),
       hears('b1', 'a1'),
-      expect(listsOnly('b1', 'failed', []), 8 * P, 'a1 has been back for 8 periods, but b1 did not clear its flag.'),
+      expect(
+        listsOnly('b1', 'failed', []),
+        8 * PERIOD,
+        'a1 has been back for 8 periods, but b1 did not clear its flag.',
+      ),
     ]),
   ]),
   ...lessonStep('C5', 'Vote', 'cluster-node.ts', [
@@ -358,7 +363,7 @@ export const clusterSteps = [
     b1('Voting twice in an epoch', [
       learnsOfFailure('b1'),
       votesFor('a2', 4),
-      wait(5.5 * P),
+      wait(5.5 * PERIOD),
       refuses('b1', 4, 'b1 has voted for a2 in epoch 4'),
       reboot('b1'),
       learnsOfFailure('b1'),
@@ -373,10 +378,10 @@ export const clusterSteps = [
         tells('a3', 'b1', askFailover(4)),
       ]),
     ),
-    b1('Never voting again', [learnsOfFailure('b1'), votesFor('a2', 4), wait(5.1 * P), votesFor('a3', 5)]),
+    b1('Never voting again', [learnsOfFailure('b1'), votesFor('a2', 4), wait(5.1 * PERIOD), votesFor('a3', 5)]),
     b1('Voting twice in an epoch', [
       learnsOfFailure('b1'),
-      [4, 5].map((epoch) => [votesFor('a2', epoch), wait(5.5 * P)]),
+      [4, 5].map((epoch) => [votesFor('a2', epoch), wait(5.5 * PERIOD)]),
       refuses('b1', 4, 'b1 has voted for a2 in epochs 4 and 5'),
     ]),
   ]),
@@ -387,17 +392,20 @@ export const clusterSteps = [
       crash('a1'),
       timesOut,
       tells('c1', 'a2', { type: 'fail', node: 'a3' }),
-      neverStands(3 * P, 'a1 is not flagged'),
+      neverStands(3 * PERIOD, 'a1 is not flagged'),
       hears('a2', 'b1', ['a1']),
       hears('a2', 'c1', ['a1']),
-      standsIn(4, 6 * P),
+      standsIn(4, 6 * PERIOD),
     ]),
-    a2('Standing without an ID', [learnsOfFailure('a2'), neverStands(4 * P, 'a2 has copied nothing since its boot')]),
+    a2('Standing without an ID', [
+      learnsOfFailure('a2'),
+      neverStands(4 * PERIOD, 'a2 has copied nothing since its boot'),
+    ]),
     largeShard('The length of the wait', [
       ['a3', 'a4', 'a5'].map((from) => repeats(from, 'a2', heartbeat(claims.a1, { offset: 5 }))),
       masterFails,
-      neverStands(3 * P - 2, 'Three replicas are ahead of a2, and their 3 periods have not passed'),
-      standsIn(4, 3 * P + 2),
+      neverStands(3 * PERIOD - 2, 'Three replicas are ahead of a2, and their 3 periods have not passed'),
+      standsIn(4, 3 * PERIOD + 2),
     ]),
     rivals('The length of the wait', [
       hold({ from: ['a2', 'a3'], to: ['a2', 'a3'] }),
@@ -406,7 +414,7 @@ export const clusterSteps = [
       timesOut,
       ['a2', 'a3'].map((to) => ask('c1', redis.send(to, failOfA1))),
       // A design may leave it to the second attempt to break a tie.
-      may(sends(['a2', 'a3'], 'b1', askFailover(5)), 16 * P),
+      may(sends(['a2', 'a3'], 'b1', askFailover(5)), 16 * PERIOD),
       never(sends(['a2', 'a3'], 'b1', askFailover(5)), INSTANT, 'a2 and a3 stood at the very same instant.'),
     ]),
     pair('Standing only once', [stands, standsAgain]),
@@ -415,15 +423,19 @@ export const clusterSteps = [
       repeats('a3', 'a2', heartbeat(successor('a3', 5))),
       wait(3),
       fromNow,
-      neverStands(4 * P, 'a3 has replaced a1'),
+      neverStands(4 * PERIOD, 'a3 has replaced a1'),
     ]),
     pair('Standing when the reason has gone', [
       stands,
       hold({ to: 'a1' }),
       restart('a1'),
-      expect(listsOnly('a2', 'failed', []), 8 * P, 'a1 has been back for 8 periods, but a2 did not clear its flag.'),
+      expect(
+        listsOnly('a2', 'failed', []),
+        8 * PERIOD,
+        'a1 has been back for 8 periods, but a2 did not clear its flag.',
+      ),
       fromNow,
-      neverStands(10 * P, 'a1 is no longer flagged'),
+      neverStands(10 * PERIOD, 'a1 is no longer flagged'),
     ]),
     pair('Standing when the reason has gone', [
       stands,
@@ -432,7 +444,7 @@ export const clusterSteps = [
       tells('c1', 'a2', { type: 'fail', node: 'a3' }),
       expect(
         sends('a2', 'b1', { type: 'askFailover', claim: { owner: 'a3' } }),
-        12 * P,
+        12 * PERIOD,
         'a3 replaced a1 and is now flagged too, but a2 did not stand to replace it.',
       ),
     ]),
@@ -446,10 +458,10 @@ export const clusterSteps = [
     ]),
     // `newest-claim-wins` judges the boot.
     pair('From the votes to the claim', [wins, reboot('a2'), wait(1)]),
-    pair('From the votes to the claim', [wins, vote('b1'), neverStands(10 * P, 'a2 has already won')]),
+    pair('From the votes to the claim', [wins, vote('b1'), neverStands(10 * PERIOD, 'a2 has already won')]),
     pairOfFour('Counting votes that do not count', [
       masterFails,
-      standsIn(5, 4 * P),
+      standsIn(5, 4 * PERIOD),
       vote('b1', 5),
       vote('c1', 5),
       staysReplica('Only two masters of four have voted'),
@@ -467,12 +479,16 @@ export const clusterSteps = [
       tells('b1', 'a2', heartbeat(claims.b1, { currentEpoch: 7 })),
       vote('b1'),
       vote('c1'),
-      never(sends('a2', 'c1', { type: 'heartbeat', claim: { epoch: 7 } }), P, 'a2 won epoch 4, but claimed epoch 7.'),
+      never(
+        sends('a2', 'c1', { type: 'heartbeat', claim: { epoch: 7 } }),
+        PERIOD,
+        'a2 won epoch 4, but claimed epoch 7.',
+      ),
     ]),
     pair('Winning after another replica has taken over', [
       tells('b1', 'a2', heartbeat(claims.b1, { currentEpoch: 4 })),
       masterFails,
-      standsIn(5, 4 * P),
+      standsIn(5, 4 * PERIOD),
       tells('a3', 'a2', heartbeat(successor('a3'))),
       vote('b1', 5),
       vote('c1', 5),
@@ -508,14 +524,19 @@ export const clusterSteps = [
           'a2',
           { claim: successor('a2', 5) },
           `a2 shares epoch 4 with ${claim.owner}, and comes first in \`nodes\``,
-          2.5 * P,
+          2.5 * PERIOD,
         ),
       ]),
     ),
     a2('Adding one to the epoch of the claim', [
       takesOver,
       tells('b1', 'a2', heartbeat({ ...claims.b1, epoch: 4 }, { currentEpoch: 7 })),
-      gossips('a2', { claim: successor('a2', 8) }, 'a2 shares an epoch with b1, and has heard of epoch 7', 2.5 * P),
+      gossips(
+        'a2',
+        { claim: successor('a2', 8) },
+        'a2 shares an epoch with b1, and has heard of epoch 7',
+        2.5 * PERIOD,
+      ),
     ]),
     a2('Taking a new epoch when you should not', [
       takesOver,

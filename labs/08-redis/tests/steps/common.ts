@@ -4,18 +4,18 @@ import type { Message } from '../../messages.ts';
 import * as redis from '../index.ts';
 
 const { ask, crashInside, discard, expect, never, output, restart, status, wait } = script;
+const { PERIOD } = redis;
 
 export type Fields = { readonly [name: string]: Json };
 
-export const P = redis.PERIOD;
 /** How long each message takes in `redis.calm`, in ms. */
 const DELAY = 2;
 /** Too short for anything but simultaneous events. */
 export const INSTANT = 0.002;
 /** Long enough for a few round trips. */
-export const SOON = P / 4;
+export const SOON = PERIOD / 4;
 /** Long enough for the next periodic message. */
-export const NEXT_PERIOD = 1.5 * P;
+export const NEXT_PERIOD = 1.5 * PERIOD;
 
 const parts = { A: redis.partA, B: redis.partB, C: redis.partC, D: redis.partD };
 
@@ -51,7 +51,7 @@ export const scriptedExcept = (real: readonly NodeId[], nodes: readonly NodePlan
 /** `expect` and `never` look back to the last action. This one does nothing else. */
 export const fromNow = discard({ type: [] });
 /** Long enough for a replica to copy its master, and to report that. */
-export const connects = wait(2.3 * P);
+export const connects = wait(2.3 * PERIOD);
 
 /** Sends the message, and waits until it has arrived. */
 export const tells = (from: NodeId, to: NodeId, message: Message) => [

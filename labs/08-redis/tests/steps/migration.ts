@@ -9,7 +9,6 @@ import {
   listsOnly,
   NEXT_PERIOD,
   ok,
-  P,
   SOON,
   scriptedExcept,
   tells,
@@ -18,7 +17,7 @@ import {
 } from './common.ts';
 
 const { ask, crash, discard, expect, heal, hold, never, output, reboot, sends, sendsMatching, status, wait } = script;
-const { copiesTo, get, set } = redis;
+const { copiesTo, get, set, PERIOD } = redis;
 
 const SLOTS = 4;
 const oldKey = `{${redis.keyIn(0, SLOTS)}}1`;
@@ -55,21 +54,22 @@ const asking = <Command extends object>(command: Command) => ({ ...command, aski
 const confirms = (node: NodeId, id: number) =>
   expect(
     output(node, { ...ok, id }),
-    3 * P,
+    3 * PERIOD,
     `${node} did not answer \`setSlot\` ${id} with \`ok\`, although every running replica had time to copy the mark.`,
   );
-const withholds = (node: NodeId) => never(output(node, ok), 2 * P, `${node} answered \`ok\` before b3 had the mark.`);
+const withholds = (node: NodeId) =>
+  never(output(node, ok), 2 * PERIOD, `${node} answered \`ok\` before b3 had the mark.`);
 const marksTarget = [ask('b1', importing), confirms('b1', 2)];
 const marksBoth = [marksTarget, ask('a1', migrating), confirms('a1', 3)];
 /** Long enough for a node that has found a majority to start serving. */
-const joins = wait(6 * P);
+const joins = wait(6 * PERIOD);
 const hasKey = [joins, writes('a1', 1, oldKey), wait(SOON)];
 /** Both sides are marked, but nothing moves. */
 const marked = [hasKey, hold({ type: ['restore', 'handOver'] }), marksBoth];
 /** Lets the keys move, but not the slot. */
 const unblocks = [discard({ type: 'handOver' }), heal('late'), hold({ type: 'handOver' })];
 
-const isFlagged = (node: NodeId, by: NodeId) => [wait(4.2 * P), tells('c1', by, { type: 'fail', node })];
+const isFlagged = (node: NodeId, by: NodeId) => [wait(4.2 * PERIOD), tells('c1', by, { type: 'fail', node })];
 const failsOver = (from: NodeId, to: NodeId) => [crash(from), ask(to, { type: 'takeover' }), isFlagged(from, to)];
 const sendsMarks = (node: NodeId) => [
   tells('b3', node, { type: 'psync', replId: 'another history', offset: 1 }),
@@ -86,17 +86,17 @@ const moved = (node: NodeId, slot = 0) => ({ type: 'moved', slot, node });
 const copies = (from: NodeId, to: NodeId) =>
   expect(
     sends(from, to, { type: 'restore', key: oldKey, value: 'v1' }),
-    3 * P,
+    3 * PERIOD,
     `${from} still has a key of the migrating slot, but sent ${to} no \`restore\` for it.`,
   );
 const restores = expect(
   sends('b1', 'a1', { type: 'restored', key: oldKey }),
-  4 * P,
+  4 * PERIOD,
   'b1 did not answer `restore` with `restored`.',
 );
 const handsOver = expect(
   sends('a1', 'b1', { type: 'handOver', slot: 0 }),
-  7 * P,
+  7 * PERIOD,
   'a1 owns slot 0 and has had time to move its keys, but sent b1 no `handOver`.',
 );
 const getsSlot = tells('a1', 'b1', { type: 'handOver', slot: 0 });
@@ -113,7 +113,7 @@ export const migrationSteps = [
       marksTarget,
       ask('b1', { ...importing, id: 4 }),
       confirms('b1', 4),
-      never(output('b1'), P, 'b1 answered the same `setSlot` twice.'),
+      never(output('b1'), PERIOD, 'b1 answered the same `setSlot` twice.'),
     ]),
     targetShard('Confirming too soon', [
       connects,
@@ -169,7 +169,7 @@ export const migrationSteps = [
     withSourceReplica('What stays from parts A and C', [
       hasKey,
       reboot('a2'),
-      expect(listsOnly('a2', 'data', [[oldKey, 'v1']]), 2 * P, "a2 restarted, but did not get a1's key back."),
+      expect(listsOnly('a2', 'data', [[oldKey, 'v1']]), 2 * PERIOD, "a2 restarted, but did not get a1's key back."),
     ]),
   ]),
   ...lessonStep('D2', 'Redirect', 'migrating-node.ts', [
@@ -228,7 +228,7 @@ export const migrationSteps = [
       restores,
       never(
         sendsMatching({ type: 'restore', where: (it) => Object(it).key === otherKey }),
-        P,
+        PERIOD,
         'a1 sent a key of a slot that is not moving.',
       ),
       answers('b1', asking(get(5, oldKey)), value('v1'), 'b1 has sent `restored` for the key'),
@@ -239,7 +239,7 @@ export const migrationSteps = [
       hold({ type: 'handOver' }),
       marksBoth,
       ['a1', 'a2'].map((node) =>
-        expect(listsOnly(node, 'data', []), 8 * P, `Both keys had time to move, but ${node} did not delete them.`),
+        expect(listsOnly(node, 'data', []), 8 * PERIOD, `Both keys had time to move, but ${node} did not delete them.`),
       ),
     ]),
     masters('Lost messages and failovers', [
@@ -259,13 +259,13 @@ export const migrationSteps = [
       marksTarget,
       hold(copiesTo('a2')),
       ask('a1', migrating),
-      never(sendsMatching({ type: 'restore' }), 2 * P, 'a1 sent `restore` before a2 had the mark.'),
+      never(sendsMatching({ type: 'restore' }), 2 * PERIOD, 'a1 sent `restore` before a2 had the mark.'),
     ]),
     withTargetReplica('Sending before the replicas have the step', [
       marked,
       unblocks,
       hold(copiesTo('b2')),
-      never(sendsMatching({ type: 'restored' }), 3 * P, 'b1 sent `restored` before b2 had the key.'),
+      never(sendsMatching({ type: 'restored' }), 3 * PERIOD, 'b1 sent `restored` before b2 had the key.'),
       unblocks,
       restores,
     ]),
@@ -283,7 +283,7 @@ export const migrationSteps = [
       marksBoth,
       restores,
       answers('b1', asking({ ...set(4, oldKey), value: '' }), ok, 'b1 has restored the key'),
-      wait(3 * P),
+      wait(3 * PERIOD),
       answers('b1', asking(get(5, oldKey)), value(''), 'b1 has accepted a write that no `restore` may overwrite'),
     ]),
   ]),
@@ -299,7 +299,11 @@ export const migrationSteps = [
     ]),
     masters('Handing over too soon', [
       marked,
-      never(sendsMatching({ type: 'handOver' }), 2 * P, 'a1 sent `handOver` while it still had a key of the slot.'),
+      never(
+        sendsMatching({ type: 'handOver' }),
+        2 * PERIOD,
+        'a1 sent `handOver` while it still had a key of the slot.',
+      ),
     ]),
     target('Taking the slot', [
       marksTarget,
@@ -308,7 +312,7 @@ export const migrationSteps = [
       getsSlot,
       never(
         status('b1', { currentEpoch: 5 }),
-        P,
+        PERIOD,
         'b1 already owned slot 0, but took a new epoch for a repeated `handOver`.',
       ),
       tells('a1', 'b1', { type: 'update', claim: { owner: 'a1', epoch: 6, slots: [0, 3] } }),
@@ -320,7 +324,11 @@ export const migrationSteps = [
       marked,
       unblocks,
       hold(copiesTo('a2')),
-      never(sendsMatching({ type: 'handOver' }), 5 * P, 'a1 sent `handOver` while a2 still had a key of the slot.'),
+      never(
+        sendsMatching({ type: 'handOver' }),
+        5 * PERIOD,
+        'a1 sent `handOver` while a2 still had a key of the slot.',
+      ),
     ]),
     masters('When the move is over', [
       hasKey,
@@ -329,7 +337,7 @@ export const migrationSteps = [
       connects,
       answers('a1', get(4, oldKey), moved('b1'), 'a1 has handed the slot over'),
       answers('b1', get(5, oldKey), value('v1'), 'b1 owns the slot now'),
-      never(sendsMatching({ type: 'handOver' }), 2 * P, 'a1 no longer owns the slot, but still sends `handOver`.'),
+      never(sendsMatching({ type: 'handOver' }), 2 * PERIOD, 'a1 no longer owns the slot, but still sends `handOver`.'),
     ]),
   ]),
 ];

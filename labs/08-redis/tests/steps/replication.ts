@@ -2,24 +2,11 @@
 import { lessonStep, type NodeId, type Script, script, times } from '#course';
 import type { ServerOptions } from '../../messages.ts';
 import * as redis from '../index.ts';
-import {
-  answers,
-  check,
-  connects,
-  error,
-  listsOnly,
-  NEXT_PERIOD,
-  ok,
-  P,
-  SOON,
-  tells,
-  value,
-  writes,
-} from './common.ts';
+import { answers, check, connects, error, listsOnly, NEXT_PERIOD, ok, SOON, tells, value, writes } from './common.ts';
 
 const { ask, crash, discard, expect, heal, hold, never } = script;
 const { output, reboot, release, restart, sends, sendsMatching, status, wait } = script;
-const { copiesTo, get, set } = redis;
+const { copiesTo, get, set, PERIOD } = redis;
 
 /** The first server is the master, and op is the operator. */
 const servers =
@@ -33,7 +20,7 @@ const three = servers(['a', 'b', 'c'], { backlog: 1 });
 const longBacklog = servers(['a', 'b', 'c']);
 const twoMasters = servers(['a', 'b'], { master: null });
 const shortBacklog = servers(['a', 'b', 'c'], { backlog: 2 });
-const needsOne = servers(['a', 'b'], { minReplicas: 1, maxLag: 5 * P });
+const needsOne = servers(['a', 'b'], { minReplicas: 1, maxLag: 5 * PERIOD });
 const needsTwo = servers(['a', 'b', 'c'], { minReplicas: 2 });
 
 const reaches = (node: NodeId, offset: number, within: number, situation: string) =>
@@ -49,7 +36,10 @@ const keepsReporting = (from: NodeId, to: NodeId) =>
 const acknowledges = (offset: number) =>
   expect(sends('b', 'a', { type: 'ack', offset }), SOON, `b reached offset ${offset}, but sent no \`ack\` with it.`);
 
-const waits = (id: number, replicas: number, timeout = 9 * P) => [ask('a', redis.wait(id, replicas, timeout)), wait(1)];
+const waits = (id: number, replicas: number, timeout = 9 * PERIOD) => [
+  ask('a', redis.waitCommand(id, replicas, timeout)),
+  wait(1),
+];
 const counts = (id: number, replicas: number, within: number, situation: string) =>
   expect(
     output('a', { type: 'waited', id, replicas }),
@@ -62,7 +52,11 @@ const takesRole = (node: NodeId, master: NodeId | null) => [
   expect(status(node, { master }), SOON, `${node} got \`replicaOf\`, but its master did not become ${master}.`),
 ];
 const continues = (from: NodeId, situation: string) =>
-  expect(sends(from, 'b', { type: 'partialResync' }), 2 * P, `${situation}, but ${from} sent b no \`partialResync\`.`);
+  expect(
+    sends(from, 'b', { type: 'partialResync' }),
+    2 * PERIOD,
+    `${situation}, but ${from} sent b no \`partialResync\`.`,
+  );
 
 /** All servers reach offset 1. */
 const inSync = [connects, writes('a', 1, 'x'), wait(SOON)];
@@ -97,7 +91,7 @@ export const replicationSteps = [
     ]),
     two('What a replica does', [
       answers('b', set(1, 'x'), error('READONLY'), 'b is a replica'),
-      answers('b', redis.wait(2, 1, P), error('READONLY'), 'b is a replica'),
+      answers('b', redis.waitCommand(2, 1, PERIOD), error('READONLY'), 'b is a replica'),
       answers('b', get(3, 'x'), value(null), 'b has no keys'),
     ]),
     one('Losing the empty string', [
@@ -139,14 +133,14 @@ export const replicationSteps = [
     two('Sending psync only once', [keepsReporting('b', 'a'), crash('a'), keepsReporting('b', 'a')]),
     two('Answering psync', [
       fallsBehind(2),
-      reaches('b', 3, 2 * P, 'b missed two writes and has had time to send `psync`'),
+      reaches('b', 3, 2 * PERIOD, 'b missed two writes and has had time to send `psync`'),
     ]),
     // A replica without an ID cannot make a valid snapshot.
     two('Answering psync', [crash('a'), tells('op', 'b', { type: 'psync', replId: 'another history', offset: 1 })]),
     two('Applying a message that does not fit', [
       fallsBehind(1),
       writes('a', 3, 'z'),
-      reaches('b', 3, 2 * P, 'b missed one write of three and has had time to send `psync`'),
+      reaches('b', 3, 2 * PERIOD, 'b missed one write of three and has had time to send `psync`'),
     ]),
     two('Applying a message that does not fit', [
       hold({ ...copiesTo('b'), window: [0, SOON] }),
@@ -155,10 +149,10 @@ export const replicationSteps = [
     ]),
     two('Applying a message that does not fit', [
       connects,
-      hold({ ...copiesTo('b'), window: [0, 4 * P] }),
+      hold({ ...copiesTo('b'), window: [0, 4 * PERIOD] }),
       writes('a', 1, 'x'),
       writes('a', 2, 'x'),
-      wait(4 * P),
+      wait(4 * PERIOD),
       survivesLateCopies,
     ]),
     two('Answering psync', [
@@ -185,52 +179,52 @@ export const replicationSteps = [
       connects,
       hold({ type: 'psync' }),
       writes('a', 1, 'x'),
-      waits(2, 1, 2 * P),
+      waits(2, 1, 2 * PERIOD),
       counts(2, 1, SOON, 'b had time to acknowledge the write'),
     ]),
     two('Counting only when an ack arrives', [
       inSync,
       crash('b'),
       waits(2, 1),
-      counts(2, 1, P, 'b had already acknowledged the write'),
+      counts(2, 1, PERIOD, 'b had already acknowledged the write'),
     ]),
     two('Counting only when an ack arrives', [
       connects,
-      hold({ type: 'ack', window: [0, 2.5 * P] }),
+      hold({ type: 'ack', window: [0, 2.5 * PERIOD] }),
       writes('a', 1, 'x'),
       waits(2, 1),
-      counts(2, 1, 2.5 * P, 'The `ack` was lost, and b had time to report the write in a `psync`'),
+      counts(2, 1, 2.5 * PERIOD, 'The `ack` was lost, and b had time to report the write in a `psync`'),
     ]),
     two('Ending each wait once', [
       inSync,
-      waits(2, 2, 2 * P),
-      waits(3, 2, 4 * P),
-      never(output('a'), 2 * P - 3, 'a answered a `wait` for two replicas before its timeout, but has only one.'),
-      counts(2, 1, P + 3, 'A `wait` for two replicas timed out'),
-      never(output('a', { id: 3 }), P - 3, 'One `wait` timed out, and a also ended another that had time left.'),
-      counts(3, 1, 2.5 * P, 'The second of two waits timed out'),
+      waits(2, 2, 2 * PERIOD),
+      waits(3, 2, 4 * PERIOD),
+      never(output('a'), 2 * PERIOD - 3, 'a answered a `wait` for two replicas before its timeout, but has only one.'),
+      counts(2, 1, PERIOD + 3, 'A `wait` for two replicas timed out'),
+      never(output('a', { id: 3 }), PERIOD - 3, 'One `wait` timed out, and a also ended another that had time left.'),
+      counts(3, 1, 2.5 * PERIOD, 'The second of two waits timed out'),
     ]),
     three('Ending each wait once', [
       connects,
       writes('a', 1, 'x'),
-      waits(2, 2, P),
-      waits(3, 2, P),
-      [2, 3].map((id) => counts(id, 2, P, 'Both replicas had time to acknowledge the write')),
-      never(output('a'), 2 * P, 'a answered the same `wait` twice.'),
+      waits(2, 2, PERIOD),
+      waits(3, 2, PERIOD),
+      [2, 3].map((id) => counts(id, 2, PERIOD, 'Both replicas had time to acknowledge the write')),
+      never(output('a'), 2 * PERIOD, 'a answered the same `wait` twice.'),
     ]),
     two('Waiting for the wrong offset', [
       inSync,
       hold(copiesTo('b')),
       writes('a', 2, 'y'),
-      waits(3, 1, P),
-      counts(3, 0, 2 * P, "b did not get the client's last write before the timeout"),
+      waits(3, 1, PERIOD),
+      counts(3, 0, 2 * PERIOD, "b did not get the client's last write before the timeout"),
     ]),
     two('Waiting for the wrong offset', [
       inSync,
       hold(copiesTo('b')),
       writes('a', 2, 'y', 'other'),
       waits(3, 1),
-      counts(3, 1, P, "b lacks only another client's write"),
+      counts(3, 1, PERIOD, "b lacks only another client's write"),
     ]),
     two('Waiting for the wrong offset', [
       connects,
@@ -238,26 +232,26 @@ export const replicationSteps = [
       hold(copiesTo('b')),
       waits(2, 1),
       writes('a', 3, 'y'),
-      counts(2, 1, P + SOON, 'b lacks only a write that came after the `wait`'),
+      counts(2, 1, PERIOD + SOON, 'b lacks only a write that came after the `wait`'),
     ]),
     two('Waiting for the wrong offset', [
       connects,
       writes('a', 1, 'x', 'other'),
       wait(SOON),
       waits(2, 1),
-      counts(2, 1, P, 'The client has written nothing, and b has reported'),
+      counts(2, 1, PERIOD, 'The client has written nothing, and b has reported'),
     ]),
     one('Comparing offsets from different histories', [
       writes('a', 1, 'x'),
       tells('op', 'a', { type: 'psync', replId: 'another history', offset: 9 }),
       tells('op', 'a', { type: 'ack', replId: 'another history', offset: 9 }),
-      waits(2, 1, P),
-      counts(2, 0, 2 * P, 'The only reports before the timeout were about another history'),
+      waits(2, 1, PERIOD),
+      counts(2, 0, 2 * PERIOD, 'The only reports before the timeout were about another history'),
     ]),
     one('Counting only when an ack arrives', [
       writes('a', 1, 'x'),
       waits(2, 0),
-      counts(2, 0, P, 'The client asked for no replicas'),
+      counts(2, 0, PERIOD, 'The client asked for no replicas'),
     ]),
   ]),
   ...lessonStep('A4', 'Change roles', 'server.ts', [
@@ -291,10 +285,14 @@ export const replicationSteps = [
     ]),
     two('Leaving a role', [
       inSync,
-      waits(2, 2, 2 * P),
+      waits(2, 2, 2 * PERIOD),
       takesRole('a', 'b'),
-      expect(output('a', { id: 2 }), P, 'a became a replica, but did not end its `wait` with UNBLOCKED.'),
-      never(output('a', { id: 2 }), 3 * P, 'a ended a `wait` when it became a replica, and later answered it again.'),
+      expect(output('a', { id: 2 }), PERIOD, 'a became a replica, but did not end its `wait` with UNBLOCKED.'),
+      never(
+        output('a', { id: 2 }),
+        3 * PERIOD,
+        'a ended a `wait` when it became a replica, and later answered it again.',
+      ),
     ]),
     three('Leaving a role', [
       takesRole('c', null),
@@ -304,8 +302,8 @@ export const replicationSteps = [
       connects,
       takesRole('a', null),
       writes('a', 2, 'y'),
-      waits(3, 1, P),
-      counts(3, 0, 2 * P, 'No replica has reported since a became a master again'),
+      waits(3, 1, PERIOD),
+      counts(3, 0, 2 * PERIOD, 'No replica has reported since a became a master again'),
     ]),
     three('Leaving a role', [
       hold(copiesTo('b')),
@@ -319,7 +317,7 @@ export const replicationSteps = [
       inSync,
       waits(2, 2),
       ask('op', redis.replicaOf('a', null)),
-      never(output('a', { id: 2 }), P, 'a was told to be a master, which it already was, and ended a `wait`.'),
+      never(output('a', { id: 2 }), PERIOD, 'a was told to be a master, which it already was, and ended a `wait`.'),
     ]),
   ]),
   ...lessonStep('A5', 'Resynchronise partially', 'server.ts', [
@@ -336,12 +334,12 @@ export const replicationSteps = [
     ]),
     shortBacklog('The ends of the backlog', [
       fallsBehind(3),
-      reaches('b', 4, 2 * P, 'b missed more writes than the backlog holds, and has had time to ask for them'),
+      reaches('b', 4, 2 * PERIOD, 'b missed more writes than the backlog holds, and has had time to ask for them'),
     ]),
     longBacklog('Sending what is missing', [
       fallsBehind(1),
-      hold({ ...copiesTo('b'), window: [0, 4.5 * P] }),
-      wait(4 * P),
+      hold({ ...copiesTo('b'), window: [0, 4.5 * PERIOD] }),
+      wait(4 * PERIOD),
       survivesLateCopies,
     ]),
     longBacklog('After a promotion', [
@@ -368,7 +366,7 @@ export const replicationSteps = [
       takesRole('a', 'b'),
       expect(
         listsOnly('a', 'data', [['x', 'v2']]),
-        2 * P,
+        2 * PERIOD,
         'a had a write that its new master b never had, but did not replace its data with a snapshot.',
       ),
     ]),
@@ -380,19 +378,19 @@ export const replicationSteps = [
       takesRole('a', 'b'),
       expect(
         listsOnly('a', 'data', [['y', 'v2']]),
-        2 * P,
+        2 * PERIOD,
         'a shares no history with b, but did not load its snapshot.',
       ),
     ]),
     shortBacklog('Keeping the backlog after a snapshot', [
       fallsBehind(2),
-      hold({ type: 'stream', window: [0, 2.7 * P] }),
+      hold({ type: 'stream', window: [0, 2.7 * PERIOD] }),
       hold({ from: 'a', to: 'c' }),
       writes('a', 4, 'z'),
-      reaches('b', 4, 2 * P, 'b missed 3 writes, and has had time to ask for them'),
+      reaches('b', 4, 2 * PERIOD, 'b missed 3 writes, and has had time to ask for them'),
       takesRole('b', null),
       takesRole('c', 'b'),
-      reaches('c', 4, 2 * P, 'c was one write behind its new master'),
+      reaches('c', 4, 2 * PERIOD, 'c was one write behind its new master'),
     ]),
   ]),
   ...lessonStep('A6', 'Stop', 'server.ts', [
@@ -407,15 +405,15 @@ export const replicationSteps = [
     ]),
     needsTwo('Counting the replicas', [
       crash('c'),
-      wait(6 * P),
+      wait(6 * PERIOD),
       answers('a', set(1, 'x'), error('NOREPLICAS'), 'a needs two replicas, and hears only from b'),
     ]),
     needsOne('Misjudging the age of a report', [
-      wait(8 * P),
+      wait(8 * PERIOD),
       crash('b'),
-      wait(3 * P),
+      wait(3 * PERIOD),
       answers('a', set(1, 'x'), ok, 'a has had a report within `maxLag`'),
-      wait(4.5 * P),
+      wait(4.5 * PERIOD),
       answers('a', set(2, 'x'), error('NOREPLICAS'), 'a has had no report for more than `maxLag`'),
       restart('b'),
       connects,
@@ -425,15 +423,15 @@ export const replicationSteps = [
       connects,
       hold(copiesTo('b')),
       writes('a', 1, 'x'),
-      wait(8 * P),
+      wait(8 * PERIOD),
       answers('a', set(2, 'x'), ok, 'a still hears from b, which is merely behind'),
     ]),
     needsOne('Which commands are refused', [
       crash('b'),
-      waits(1, 1, P),
+      waits(1, 1, PERIOD),
       expect(
         output('a', { type: 'waited', id: 1 }),
-        2 * P,
+        2 * PERIOD,
         '`minReplicas` applies only to writes, but a did not answer a `wait` with `waited`.',
       ),
     ]),

@@ -8,7 +8,6 @@ import {
   fromNow,
   INSTANT,
   NEXT_PERIOD,
-  P,
   SOON,
   scriptedExcept,
   tells,
@@ -16,6 +15,7 @@ import {
 } from './common.ts';
 
 const { ask, expect, never, reboot, sends, sendsMatching, status, wait } = script;
+const { PERIOD } = redis;
 
 /** What each server says in its pongs. The best replica is c. */
 const pongs = {
@@ -32,7 +32,7 @@ const answersPings = (server: keyof typeof pongs, changes: Fields = {}) => [
 ];
 const fallsSilent = (server: NodeId) => [ask(server, { type: 'reply', on: 'ping' }), wait(INSTANT)];
 
-/** By default only s1 runs your code, the quorum is a majority, `downAfter` is 2 P, and `failoverTimeout` is 5 P. */
+/** By default only s1 runs your code, the quorum is a majority, `downAfter` is 2 PERIOD, and `failoverTimeout` is 5 PERIOD. */
 function sentinels(count: number, options: Partial<SentinelOptions> = {}, real = ['s1']) {
   const nodes = scriptedExcept(real, [...redis.servers(watched), ...redis.sentinels(count, watched, options)]);
   return (hint: string, script: Script) =>
@@ -40,7 +40,7 @@ function sentinels(count: number, options: Partial<SentinelOptions> = {}, real =
 }
 const three = sentinels(3);
 const alone = sentinels(1);
-const patient = sentinels(3, { downAfter: 5 * P, failoverTimeout: 8 * P });
+const patient = sentinels(3, { downAfter: 5 * PERIOD, failoverTimeout: 8 * PERIOD });
 const unanimous = sentinels(3, { quorum: 3 });
 const four = sentinels(4, { quorum: 2 });
 const rivals = sentinels(3, { quorum: 1 }, ['s1', 's2']);
@@ -50,7 +50,7 @@ const sees = (state: string, within: number, situation: string) =>
 const neverSees = (state: string, within: number, situation: string) =>
   never(status('s1', { sees: state }), within, `${situation}, but s1 set \`sees\` to '${state}'.`);
 /** Long enough for any design to see SDOWN. */
-const suspects = [fallsSilent('a'), wait(4.2 * P)];
+const suspects = [fallsSilent('a'), wait(4.2 * PERIOD)];
 
 const agrees = (from: NodeId) =>
   ask(from, { type: 'reply', on: 'isDown', message: { type: 'downReply', master: 'a', isDown: true } });
@@ -83,7 +83,7 @@ const standsIn = (epoch: number) =>
   ['s2', 's3'].map((to) =>
     expect(
       sends('s1', to, askVote(epoch)),
-      16 * P,
+      16 * PERIOD,
       `a is silent, and a quorum agrees, but s1 sent ${to} no \`askVote\` about a for epoch ${epoch}.`,
     ),
   );
@@ -91,7 +91,7 @@ const neverStands = (epoch: number, within: number, situation: string) =>
   never(sends('s1', 's2', { type: 'askVote', epoch }), within, `${situation}, but s1 stood in epoch ${epoch}.`);
 const stands = [fallsSilent('a'), agrees('s2'), standsIn(1)];
 const standApart = (epoch: number) => [
-  expect(sends(['s1', 's2'], 's3', askVote(epoch)), 16 * P, `a is silent, but nobody stood in epoch ${epoch}.`),
+  expect(sends(['s1', 's2'], 's3', askVote(epoch)), 16 * PERIOD, `a is silent, but nobody stood in epoch ${epoch}.`),
   never(sends(['s1', 's2'], 's3', askVote(epoch)), INSTANT, 's1 and s2 stood at the very same instant.'),
 ];
 
@@ -99,14 +99,14 @@ const vote = (from: NodeId, epoch = 1) => tells(from, 's1', { type: 'vote', epoc
 const wins = [stands, vote('s2')];
 const orders = (to: NodeId | readonly NodeId[], master: NodeId | null) =>
   sends('s1', to, { type: 'replicaOf', master });
-const promotes = (best: NodeId, within = 3 * P) =>
+const promotes = (best: NodeId, within = 3 * PERIOD) =>
   expect(
     orders(best, null),
     within,
     `s1 had enough votes, its own included, but did not send the best replica, ${best}, \`replicaOf\` with null.`,
   );
 const promotesNobody = (situation: string) =>
-  never(orders(watched, null), 3 * P, `${situation}, but s1 promoted a server.`);
+  never(orders(watched, null), 3 * PERIOD, `${situation}, but s1 promoted a server.`);
 
 const hello = (master: NodeId, configEpoch: number, currentEpoch = configEpoch) =>
   tells('s3', 's1', { type: 'hello', master, configEpoch, currentEpoch });
@@ -120,17 +120,17 @@ const announces = [
   wins,
   promotes('c'),
   answersPings('c', { master: null }),
-  saysHello({ master: 'c', configEpoch: 1 }, 5 * P, 'c now answers every `ping` as a master'),
+  saysHello({ master: 'c', configEpoch: 1 }, 5 * PERIOD, 'c now answers every `ping` as a master'),
 ];
 const corrects = (server: NodeId, master: NodeId) =>
   expect(
     orders(server, master),
-    10 * P,
+    10 * PERIOD,
     `${server}'s pongs keep naming the wrong master, but s1 did not tell it to follow ${master}.`,
   );
 const waitsToCorrect = never(
   sendsMatching({ to: 'b', type: 'replicaOf' }),
-  3 * P - 3,
+  3 * PERIOD - 3,
   's1 corrected b, which had disagreed for less than 3 periods.',
 );
 
@@ -155,29 +155,29 @@ export const sentinelSteps = [
         ),
       ]),
     ),
-    three('Timing the silence', [fallsSilent('b'), neverSees('sdown', 5 * P, 'a answered every ping')]),
+    three('Timing the silence', [fallsSilent('b'), neverSees('sdown', 5 * PERIOD, 'a answered every ping')]),
     three('Restarting the timeout at every ping', [
       watched.map(fallsSilent),
-      sees('sdown', 4.5 * P, 'a has never answered'),
+      sees('sdown', 4.5 * PERIOD, 'a has never answered'),
     ]),
     patient('Timing the silence', [
-      wait(2 * P),
+      wait(2 * PERIOD),
       watched.map(fallsSilent),
-      neverSees('sdown', 3.5 * P, 'a has been silent for less than `downAfter`'),
-      sees('sdown', 4 * P, 'a fell silent'),
+      neverSees('sdown', 3.5 * PERIOD, 'a has been silent for less than `downAfter`'),
+      sees('sdown', 4 * PERIOD, 'a fell silent'),
       answersPings('a'),
-      sees('up', 2.5 * P, 'a answers pings again'),
+      sees('up', 2.5 * PERIOD, 'a answers pings again'),
       fallsSilent('a'),
-      sees('sdown', 7.5 * P, 'a fell silent again'),
+      sees('sdown', 7.5 * PERIOD, 'a fell silent again'),
     ]),
     three('Accepting any pong', [
       answersPings('a', { master: 'b' }),
-      sees('sdown', 4.5 * P, 'a answers every `ping` as a replica'),
+      sees('sdown', 4.5 * PERIOD, 'a answers every `ping` as a replica'),
     ]),
     three('Accepting any pong', [
       answersPings('b', { master: null }),
       fallsSilent('a'),
-      sees('sdown', 4.5 * P, 'Only servers other than a answer'),
+      sees('sdown', 4.5 * PERIOD, 'Only servers other than a answer'),
     ]),
   ]),
   ...lessonStep('B2', 'Ask', 'sentinel.ts', [
@@ -188,7 +188,7 @@ export const sentinelSteps = [
         ['s2', 's3'].map((to) =>
           expect(
             sends('s1', to, { type: 'isDown', master: 'a' }),
-            3 * P,
+            3 * PERIOD,
             `a stays silent, but s1 did not keep sending ${to} \`isDown\`.`,
           ),
         ),
@@ -197,17 +197,17 @@ export const sentinelSteps = [
     ]),
     three('Reaching the quorum', [
       suspects,
-      neverSees('odown', P, 'No other sentinel agreed'),
+      neverSees('odown', PERIOD, 'No other sentinel agreed'),
       agrees('s2'),
-      sees('odown', 4 * P, 'a is silent, s2 agrees, and the quorum is 2'),
+      sees('odown', 4 * PERIOD, 'a is silent, s2 agrees, and the quorum is 2'),
       answersPings('a'),
-      sees('up', 2.5 * P, 'a answers pings again'),
+      sees('up', 2.5 * PERIOD, 'a answers pings again'),
     ]),
-    alone('Reaching the quorum', [suspects, sees('odown', P, 'a is silent, and the quorum is 1')]),
+    alone('Reaching the quorum', [suspects, sees('odown', PERIOD, 'a is silent, and the quorum is 1')]),
     three('Reaching the quorum', [
-      ['s2', 's3'].map((from) => [says(from, true), neverSees('odown', P, 'a answers every ping from s1')]),
+      ['s2', 's3'].map((from) => [says(from, true), neverSees('odown', PERIOD, 'a answers every ping from s1')]),
     ]),
-    three('Asking and answering', [suspects, says('s2', true), wait(P), confirmsDown]),
+    three('Asking and answering', [suspects, says('s2', true), wait(PERIOD), confirmsDown]),
     three('Counting replies instead of sentinels that agree', [
       suspects,
       says('s2', false),
@@ -237,7 +237,7 @@ export const sentinelSteps = [
     three('Reaching the quorum', [
       suspects,
       says('s2', true),
-      wait(P),
+      wait(PERIOD),
       says('s2', false),
       sees('sdown', NEXT_PERIOD, 'The only sentinel that agreed has changed its mind'),
     ]),
@@ -260,35 +260,41 @@ export const sentinelSteps = [
   ]),
   ...lessonStep('B4', 'Stand', 'sentinel.ts', [
     three('From ODOWN to a request', stands),
-    three('Standing without ODOWN', [suspects, neverStands(1, 3 * P, 'No other sentinel agreed that a is down')]),
+    three('Standing without ODOWN', [suspects, neverStands(1, 3 * PERIOD, 'No other sentinel agreed that a is down')]),
     three('Not recording your own vote', [stands, refuses('s3', 1), reboot('s1'), refuses('s3', 1)]),
     three('The pause after a vote', [
       stands,
-      neverStands(2, 5 * P - 1, 'Its last attempt is less than `failoverTimeout` old'),
+      neverStands(2, 5 * PERIOD - 1, 'Its last attempt is less than `failoverTimeout` old'),
       standsIn(2),
     ]),
     three('The pause after a vote', [
       suspects,
       votesFor('s3', 3),
       agrees('s2'),
-      neverStands(4, 5 * P - 2, 'It voted for s3 less than `failoverTimeout` ago'),
+      neverStands(4, 5 * PERIOD - 2, 'It voted for s3 less than `failoverTimeout` ago'),
       standsIn(4),
     ]),
-    three('Standing without ODOWN', [stands, answersPings('a'), neverStands(2, 12 * P, 'a answers pings again')]),
-    three('The pause after a vote', [votesFor('s3', 1), wait(11 * P), fallsSilent('a'), agrees('s2'), standsIn(2)]),
+    three('Standing without ODOWN', [stands, answersPings('a'), neverStands(2, 12 * PERIOD, 'a answers pings again')]),
+    three('The pause after a vote', [
+      votesFor('s3', 1),
+      wait(11 * PERIOD),
+      fallsSilent('a'),
+      agrees('s2'),
+      standsIn(2),
+    ]),
     unanimous('Letting opinions expire', [
       suspects,
       says('s2', true),
-      wait(7 * P),
+      wait(7 * PERIOD),
       agrees('s3'),
-      neverStands(1, 4 * P, 'The quorum is 3, and the opinion of s2 is over 7 periods old'),
+      neverStands(1, 4 * PERIOD, 'The quorum is 3, and the opinion of s2 is over 7 periods old'),
     ]),
     patient('Letting opinions expire', [
       fallsSilent('a'),
-      wait(7.2 * P),
+      wait(7.2 * PERIOD),
       votesFor('s3', 1),
       says('s2', true),
-      neverStands(2, 17 * P, 'The opinion of s2 expired during the pause after a vote'),
+      neverStands(2, 17 * PERIOD, 'The opinion of s2 expired during the pause after a vote'),
     ]),
     rivals('Waiting a fixed time', [
       fallsSilent('a'),
@@ -299,7 +305,7 @@ export const sentinelSteps = [
       suspects,
       expect(
         status('s1', { currentEpoch: 1 }),
-        4 * P,
+        4 * PERIOD,
         'a is silent, and s1 is a quorum by itself, but it did not stand.',
       ),
     ]),
@@ -309,9 +315,9 @@ export const sentinelSteps = [
       fallsSilent('b'),
       wins,
       promotes('c'),
-      times(2, () => expect(orders('c', null), 3 * P, 'c did not obey, but s1 did not keep repeating its order.')),
+      times(2, () => expect(orders('c', null), 3 * PERIOD, 'c did not obey, but s1 did not keep repeating its order.')),
     ]),
-    alone('From the votes to the order', [fallsSilent('b'), suspects, promotes('c', 6 * P)]),
+    alone('From the votes to the order', [fallsSilent('b'), suspects, promotes('c', 6 * PERIOD)]),
     four('Checking only one threshold', [fallsSilent('b'), wins, promotesNobody('Two votes of four are no majority')]),
     unanimous('Checking only one threshold', [
       agrees('s3'),
@@ -332,10 +338,10 @@ export const sentinelSteps = [
       promotesNobody('Only two sentinels of four have voted in epoch 2'),
     ]),
     three('Ranking the servers', [wins, promotes('c')]),
-    three('Ranking the servers', [wait(2 * P), answersPings('b', { offset: 10 }), wins, promotes('b')]),
+    three('Ranking the servers', [wait(2 * PERIOD), answersPings('b', { offset: 10 }), wins, promotes('b')]),
     three('Ranking the servers', [answersPings('b', { priority: 20, offset: 0 }), wins, promotes('b')]),
     three('Which servers qualify', [answersPings('c', { priority: 0 }), wins, promotes('b')]),
-    three('Which servers qualify', [wait(2 * P), fallsSilent('c'), wait(5 * P), wins, promotes('b')]),
+    three('Which servers qualify', [wait(2 * PERIOD), fallsSilent('c'), wait(5 * PERIOD), wins, promotes('b')]),
     three('Which servers qualify', [
       answersPings('a', { master: 'b' }),
       agrees('s2'),
@@ -349,7 +355,7 @@ export const sentinelSteps = [
       wins,
       promotes('c'),
       answersPings('b', { offset: 10 }),
-      never(orders('b', null), 3 * P, 's1 promoted both c and b in one attempt.'),
+      never(orders('b', null), 3 * PERIOD, 's1 promoted both c and b in one attempt.'),
     ]),
     three('Choosing again', [
       wins,
@@ -359,12 +365,17 @@ export const sentinelSteps = [
       vote('s2', 2),
       promotes('b'),
     ]),
-    three('From the votes to the order', [watched.map(fallsSilent), wins, answersPings('b'), promotes('b', 4.5 * P)]),
+    three('From the votes to the order', [
+      watched.map(fallsSilent),
+      wins,
+      answersPings('b'),
+      promotes('b', 4.5 * PERIOD),
+    ]),
   ]),
   ...lessonStep('B6', 'Announce', 'sentinel.ts', [
     three('Announcing a promotion', [
       announces,
-      expect(orders('b', 'c'), 8 * P, 's1 made c the master, but did not tell b to follow it.'),
+      expect(orders('b', 'c'), 8 * PERIOD, 's1 made c the master, but did not tell b to follow it.'),
       never(orders('c', 'c'), INSTANT, 's1 told c to follow itself.'),
     ]),
     // `one-master-per-epoch` forbids naming b.
@@ -372,7 +383,9 @@ export const sentinelSteps = [
       wins,
       promotes('c'),
       answersPings('b', { master: null }),
-      times(2, () => expect(orders('c', null), 3 * P, 'c has not obeyed yet, but s1 stopped repeating its order.')),
+      times(2, () =>
+        expect(orders('c', null), 3 * PERIOD, 'c has not obeyed yet, but s1 stopped repeating its order.'),
+      ),
     ]),
     three('The two epochs of a hello', [
       answersPings('b', { master: null }),
@@ -404,7 +417,7 @@ export const sentinelSteps = [
       promotes('c'),
       hello('a', 0, 5),
       answersPings('c', { master: null }),
-      never(status('s1', { configEpoch: 5 }), 4 * P, 's1 won epoch 1, but announced its master with epoch 5.'),
+      never(status('s1', { configEpoch: 5 }), 4 * PERIOD, 's1 won epoch 1, but announced its master with epoch 5.'),
     ]),
     three('Keeping what was about the old master', [
       stands,
@@ -417,7 +430,7 @@ export const sentinelSteps = [
     // The timeout for a would end just after the change of master.
     patient('Keeping what was about the old master', [
       fallsSilent('a'),
-      wait(4.8 * P),
+      wait(4.8 * PERIOD),
       hello('b', 1),
       times(4, () => deniesDown('b')),
     ]),
@@ -425,9 +438,9 @@ export const sentinelSteps = [
       suspects,
       says('s2', true),
       hello('b', 1),
-      wait(3.5 * P),
+      wait(3.5 * PERIOD),
       says('s3', true, 'b'),
-      neverStands(2, 3 * P, 'The quorum is 3, and s2 has spoken only about the old master'),
+      neverStands(2, 3 * PERIOD, 'The quorum is 3, and s2 has spoken only about the old master'),
     ]),
     three('Keeping what was about the old master', [
       suspects,
@@ -435,7 +448,7 @@ export const sentinelSteps = [
       hello('b', 1),
       expect(
         sends('s1', 's2', { type: 'isDown', master: 'b' }),
-        7 * P,
+        7 * PERIOD,
         'The new master, b, is silent too, but s1 sent no `isDown` about it.',
       ),
     ]),
@@ -443,7 +456,11 @@ export const sentinelSteps = [
   ...lessonStep('B7', 'Demote', 'sentinel.ts', [
     three('Timing a disagreement', [answersPings('b', { master: null }), times(2, () => corrects('b', 'a'))]),
     three('Which pongs disagree', [
-      never(sendsMatching({ type: 'replicaOf' }), 7 * P, 'Every server has the right role, but s1 sent `replicaOf`.'),
+      never(
+        sendsMatching({ type: 'replicaOf' }),
+        7 * PERIOD,
+        'Every server has the right role, but s1 sent `replicaOf`.',
+      ),
     ]),
     three('Correcting too soon', [answersPings('b', { master: null }), waitsToCorrect]),
     three('Correcting only masters', [answersPings('c', { master: 'b' }), corrects('c', 'a')]),
@@ -455,21 +472,21 @@ export const sentinelSteps = [
     ]),
     three('Correcting too soon', [
       answersPings('b', { master: null }),
-      wait(2 * P),
+      wait(2 * PERIOD),
       answersPings('b'),
-      wait(3 * P),
+      wait(3 * PERIOD),
       answersPings('b', { master: null }),
       waitsToCorrect,
     ]),
     three('Imposing a master that is down', [
       suspects,
       answersPings('b', { master: null }),
-      never(orders('b', 'a'), 7 * P, 's1 told b to follow a, which is silent.'),
+      never(orders('b', 'a'), 7 * PERIOD, 's1 told b to follow a, which is silent.'),
     ]),
     three('Imposing a master that is down', [
       stands,
       answersPings('b', { master: null }),
-      never(orders('b', 'a'), 7 * P, 's1 told b to follow a, which a quorum has found down.'),
+      never(orders('b', 'a'), 7 * PERIOD, 's1 told b to follow a, which a quorum has found down.'),
     ]),
   ]),
 ];

@@ -134,7 +134,7 @@ function burst(draw: Draw, nth: number, keys: readonly string[], period: number)
     const set = redis.set(id, key, client);
     const get = redis.get(id, key, client);
     const read = pick([get, { ...get, asking: true }]);
-    const waits = times(i, () => redis.wait(id, replicas, timeout, client));
+    const waits = times(i, () => redis.waitCommand(id, replicas, timeout, client));
     return { request: pick([set, set, set, { ...set, value: '' }, read, ...waits]), after: (i * period) / 100 };
   });
 }

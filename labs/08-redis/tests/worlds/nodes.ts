@@ -107,7 +107,8 @@ export const keyOf = (slot: number, nth = 1): string => `{${keyIn(slot, SLOTS)}}
 export const set = (id: number, key: string, client = 'client') =>
   ({ type: 'set', id, client, key, value: `v${id}` }) satisfies Command;
 export const get = (id: number, key: string, client = 'client') => ({ type: 'get', id, client, key }) satisfies Command;
-export const wait = (id: number, replicas: number, timeout: number, client = 'client') =>
+/** Not called `wait`, which is an instruction of scripts. */
+export const waitCommand = (id: number, replicas: number, timeout: number, client = 'client') =>
   ({ type: 'wait', id, client, replicas, timeout }) satisfies Command;
 
 /** A request to a scripted node. */

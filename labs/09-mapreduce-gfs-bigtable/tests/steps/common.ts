@@ -11,7 +11,7 @@ export const DELAY = PERIOD / 20;
 export const SOON = 1.4 * PERIOD;
 
 /** A scripted node sends a message. */
-export const post = (from: string, to: string, message: Json): Instruction => ask(from, { type: 'send', to, message });
+export const says = (from: string, to: string, message: Json): Instruction => ask(from, { type: 'send', to, message });
 
 /** The same, and the script goes on once it has arrived. */
-export const tells = (from: string, to: string, message: Json): Script => [post(from, to, message), wait(1.2 * DELAY)];
+export const tells = (from: string, to: string, message: Json): Script => [says(from, to, message), wait(1.2 * DELAY)];

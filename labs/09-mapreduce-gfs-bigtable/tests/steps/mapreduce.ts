@@ -14,7 +14,7 @@ import {
 import { JobMessage, type JobOptions, type Of, type Pair, type Task } from '../../messages.ts';
 import * as lab from '../index.ts';
 import { publicTests, words } from '../public.suite.ts';
-import { DELAY, post, SOON, tells } from './common.ts';
+import { DELAY, SOON, says, tells } from './common.ts';
 
 const { ask, crash, expect, heal, hold, may, never, output, pause, reboot, resume, sends, sendsMatching, wait } =
   script;
@@ -78,8 +78,8 @@ const assigns = (task: Partial<Task>, to: string | string[] = ['w1', 'w2', 'w3']
 
 /** w1 and w2 report at the same moment. */
 const bothIdle = (first: number[] = [], second: number[] = []) => [
-  post('w1', 'co', idleHeartbeat(first)),
-  post('w2', 'co', idleHeartbeat(second)),
+  says('w1', 'co', idleHeartbeat(first)),
+  says('w2', 'co', idleHeartbeat(second)),
 ];
 
 const w1GetsMap = [

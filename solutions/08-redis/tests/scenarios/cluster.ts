@@ -161,7 +161,7 @@ export const secondFaults = [
       startServing,
       isolate('a1'),
       write('a1', 1, keyOf(0)),
-      ask('a1', redis.wait(2, 1, 60 * PERIOD)),
+      ask('a1', redis.waitCommand(2, 1, 60 * PERIOD)),
       hold({ from: 'a2', where: (it) => Object(it).claim?.owner === 'a2' }),
       may(claimBy(['a2']), LONG_ENOUGH),
       crash('a2'),

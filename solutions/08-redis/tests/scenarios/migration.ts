@@ -148,7 +148,7 @@ export const withLittleToDo = [
       // Slot 6 stays where it is, so the marks must not affect it.
       ask('b1', { ...get(2, keyOf(6)), asking: true }),
       write('a1', 3, keyOf(6)),
-      ask('a1', redis.wait(4, 1, PERIOD)),
+      ask('a1', redis.waitCommand(4, 1, PERIOD)),
       ask('a1', get(5, keyOf(0, 99))),
       ask('a1', get(6, keyOf(3))),
       wait(1),

@@ -34,7 +34,7 @@ export const largeOffsets = redis.partA.scenario({
     write('a2', 1, 'x'),
     hold(copiesTo('a3')),
     write('a2', 2, 'y'),
-    ask('a2', redis.wait(3, 1, 5 * PERIOD)),
+    ask('a2', redis.waitCommand(3, 1, 5 * PERIOD)),
     synchronise,
     heal(),
   ],
@@ -55,7 +55,7 @@ export const withLittleToDo = [
     script: [
       synchronise,
       switchTo('b'),
-      ask('b', redis.wait(1, 2, PERIOD)),
+      ask('b', redis.waitCommand(1, 2, PERIOD)),
       reboot('c'),
       synchronise,
       write('b', 2, 'x'),

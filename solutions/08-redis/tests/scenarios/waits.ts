@@ -9,7 +9,7 @@ const { copiesTo, recovery, replicaOf, synchronise, write, PERIOD } = redis;
 const request: SingleRequest = {
   id: 'wait',
   title: 'a WAIT',
-  ask: [ask('a', redis.wait(9, 1, 8 * PERIOD)), wait(PERIOD / 4)],
+  ask: [ask('a', redis.waitCommand(9, 1, 8 * PERIOD)), wait(PERIOD / 4)],
   answer: [
     expect(output('a', { id: 9 }), 10 * PERIOD, 'a did not answer wait 9, even at its timeout.', { mayBeEarly: true }),
   ],
