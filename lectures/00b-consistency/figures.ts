@@ -1,5 +1,5 @@
 import type { RequestPlan } from '#course';
-import { figure } from '#figure';
+import { figure, filters } from '#figure';
 import { agreement, Follower, Leader } from './consensus.ts';
 import {
   Caller,
@@ -45,7 +45,7 @@ export const oneCopy = figure({
   properties: [isLinearizable],
   world: {
     nodes: aroundServer,
-    network: { delay: 2, filters: [{ to: 'b', nth: 1, then: { kind: 'deliver', delay: 12 } }] },
+    network: { delay: 2, filters: [filters.delay({ to: 'b', nth: 1 }, 12)] },
     requests: [read(1, 'b', 'x'), write(5, 'a', 'x', 7), read(18, 'b', 'x')],
     until: 30,
   },
@@ -61,7 +61,7 @@ export const laggingCopy = figure({
   keeps: ['sequential'],
   world: {
     nodes: aroundServer,
-    network: { delay: 2, filters: [{ to: 'b', then: { kind: 'deliver', delay: 12 } }] },
+    network: { delay: 2, filters: [filters.delay({ to: 'b' }, 12)] },
     requests: [write(1, 'a', 'x', 7), read(8, 'b', 'x'), write(10, 'b', 'y', 8), read(27, 'b', 'x')],
     until: 30,
   },
@@ -94,7 +94,7 @@ export const effectFirst = figure({
   properties: [isSequential],
   world: {
     nodes: pair,
-    network: { delay: 2, filters: [{ nth: 1, then: { kind: 'deliver', delay: 12 } }] },
+    network: { delay: 2, filters: [filters.delay({ nth: 1 }, 12)] },
     requests: [write(1, 'a', 'x', 7), write(3, 'a', 'y', 8), read(7, 'b', 'y'), read(9, 'b', 'x'), read(15, 'b', 'x')],
     until: 20,
   },

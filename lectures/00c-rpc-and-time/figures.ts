@@ -1,5 +1,5 @@
 import type { RequestPlan } from '#course';
-import { figure } from '#figure';
+import { figure, filters } from '#figure';
 import { HastyServer, realTimeOrder, WaitingServer, Writer } from './commit-wait.ts';
 import { Monitor, Sender } from './detector.ts';
 import { agreement, General } from './generals.ts';
@@ -17,7 +17,7 @@ const crashAfterCall = {
       { id: 'c', role: 'client' },
       { id: 's', role: 'server' },
     ],
-    network: { delay: 5, filters: [{ type: 'result', window: [0, 20], then: { kind: 'drop' } }] },
+    network: { delay: 5, filters: [filters.drop({ type: 'result', window: [0, 20] })] },
     faults: [{ kind: 'crash', node: 's', at: 20, restartAfter: 5 }],
     requests: [request(5, 'c', 'pay')],
     until: 60,
@@ -48,7 +48,7 @@ export const lastMessage = figure({
       { id: 'a', role: 'general' },
       { id: 'b', role: 'general' },
     ],
-    network: { delay: 5, filters: [{ type: 'confirm', then: { kind: 'drop' } }] },
+    network: { delay: 5, filters: [filters.drop({ type: 'confirm' })] },
     requests: [request(5, 'a', 'plan')],
     until: 40,
   },
@@ -64,7 +64,7 @@ export const growingTimeout = figure({
       { id: 'q', role: 'sender' },
       { id: 'p', role: 'monitor' },
     ],
-    network: { delay: 1, filters: [{ nth: [2, 4], then: { kind: 'deliver', delay: 9 } }] },
+    network: { delay: 1, filters: [filters.delay({ nth: [2, 4] }, 9)] },
     faults: [{ kind: 'crash', node: 'q', at: 49.5 }],
     until: 100,
   },
@@ -85,7 +85,7 @@ export const fourTimestamps = figure({
       { id: 'c', role: 'client', clock: { offset: 0 } },
       { id: 's', role: 'server', clock: { offset: 50 } },
     ],
-    network: { delay: 2, filters: [{ type: 'query', then: { kind: 'deliver', delay: 8 } }] },
+    network: { delay: 2, filters: [filters.delay({ type: 'query' }, 8)] },
     requests: [request(10, 'c', 'measure')],
     until: 30,
   },
@@ -101,7 +101,7 @@ const slowGrant = {
       { id: 'g', role: 'grantor' },
       { id: 'b', role: 'holder' },
     ],
-    network: { delay: 5, filters: [{ to: 'a', then: { kind: 'deliver', delay: 60 } }] },
+    network: { delay: 5, filters: [filters.delay({ to: 'a' }, 60)] },
     requests: [
       request(5, 'a', 'acquire'),
       request(125, 'b', 'acquire'),

@@ -1,6 +1,6 @@
 /** Most scenarios appear twice: with a program that violates a rule in it, and with one that keeps the rule. */
-import type { MessageFilter, MessageMatch } from '#course';
-import { type Figure, figure, type NodeId, script } from '#figure';
+import type { MessageFilter } from '#course';
+import { type Figure, figure, filters, type NodeId, script } from '#figure';
 import { BalanceOnlyBranch, Branch } from './bank.ts';
 import { Batched, Consensus } from './batches.ts';
 import { BestEffort, Fifo, Reliable, Uniform } from './broadcasts.ts';
@@ -8,12 +8,11 @@ import { agreement, noMoneyCreated, noMoneyLost, totalOrder, uniformAgreement, v
 import { Sequenced } from './sequencer.ts';
 
 const { ask, crash, wait } = script;
+const { delay, drop } = filters;
 
 type Scenario = Omit<Figure, 'marks'>;
 
 const broadcast = (node: NodeId, id: string) => ask(node, { type: 'broadcast', id });
-const drop = (match: MessageMatch): MessageFilter => ({ ...match, then: { kind: 'drop' } });
-const slow = (match: MessageMatch, delay: number): MessageFilter => ({ ...match, then: { kind: 'deliver', delay } });
 const processes = (...ids: NodeId[]) => ids.map((id) => ({ id, role: 'process' }));
 const two = processes('p1', 'p2');
 const three = processes('p1', 'p2', 'p3');
@@ -26,7 +25,7 @@ const world = (nodes: typeof three, ...filters: MessageFilter[]) => ({
 });
 
 /** Keeps the copies of a message from arriving at the same instant. */
-const p3Last = slow({ to: 'p3' }, 5);
+const p3Last = delay({ to: 'p3' }, 5);
 
 /** The deliveries tell the story, so the rows show no state. */
 const deliveriesOnly: Scenario = {
@@ -40,7 +39,7 @@ const deliveriesOnly: Scenario = {
 
 const oneCopyLost: Scenario = {
   ...deliveriesOnly,
-  world: world(three, drop({ from: 'p1', to: 'p3' }), slow({ to: 'p1' }, 20)),
+  world: world(three, drop({ from: 'p1', to: 'p3' }), delay({ to: 'p1' }, 20)),
   script: [broadcast('p1', 'm'), wait(1), crash('p1')],
   properties: [validity, agreement],
 };
@@ -92,7 +91,7 @@ export const majorityFirst = figure({
 export const heldBack = figure({
   ...deliveriesOnly,
   roles: { process: Fifo },
-  world: world(two, slow({ from: 'p1', nth: 1 }, 8)),
+  world: world(two, delay({ from: 'p1', nth: 1 }, 8)),
   script: [broadcast('p1', 'a'), wait(1), broadcast('p1', 'b')],
   properties: [validity, agreement],
   label: ({ type, id, number }) => (type === 'data' ? `data ${number}:${id}` : `${type} ${id}`),
@@ -134,7 +133,7 @@ export const sequenced = figure({
 export const handover = figure({
   ...deliveriesOnly,
   roles: { process: Sequenced },
-  world: world(three, drop({ from: 'p1', to: 'p3' }), slow({ from: 'p2', to: 'p1' }, 50)),
+  world: world(three, drop({ from: 'p1', to: 'p3' }), delay({ from: 'p2', to: 'p1' }, 50)),
   script: [
     broadcast('p3', 'x'),
     wait(9),
@@ -161,9 +160,9 @@ export const batches = figure({
   roles: { process: Batched, consensus: Consensus },
   world: world(
     [...two, { id: 'consensus', role: 'consensus' }],
-    slow({ type: 'data', nth: 1 }, 2),
+    delay({ type: 'data', nth: 1 }, 2),
     // The relayed copies change nothing, so they arrive after the picture has ended.
-    slow({ type: 'data' }, 50),
+    delay({ type: 'data' }, 50),
   ),
   marks: [
     'p1 is asked broadcast(id=y) … propose',

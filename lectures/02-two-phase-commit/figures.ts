@@ -1,4 +1,4 @@
-import { type Figure, figure, script } from '#figure';
+import { type Figure, figure, filters, script } from '#figure';
 import * as lab from '#lab/02-two-phase-commit';
 
 const { ask, crashInside, restart, wait } = script;
@@ -67,10 +67,7 @@ export const doubledVote = figure({
   world: lab.calm(2, 4, {
     network: {
       delay: lab.brisk,
-      filters: [
-        { to: 'p1', type: 'prepare', then: { kind: 'drop' } },
-        { from: 'p2', type: 'vote', then: { kind: 'duplicate', copies: 1, spread: 3 } },
-      ],
+      filters: [filters.drop({ to: 'p1', type: 'prepare' }), filters.duplicate({ from: 'p2', type: 'vote' }, 3)],
     },
   }),
   script: [t1],
@@ -90,10 +87,7 @@ export const lazyDecision = figure({
   world: lab.calm(2, 8, {
     network: {
       delay: lab.brisk,
-      filters: [
-        { to: 'p2', type: 'decision', then: { kind: 'drop' } },
-        { from: 'p2', to: 'p1', then: { kind: 'drop' } },
-      ],
+      filters: [filters.drop({ to: 'p2', type: 'decision' }), filters.drop({ from: 'p2', to: 'p1' })],
     },
     faults: [{ kind: 'crash', node: 'c', at: 30, restartAfter: 10 }],
   }),
@@ -131,7 +125,7 @@ export const lockSurvives = figure({
 export const blocked = figure({
   ...bank,
   world: lab.calm(3, 12, {
-    network: { delay: lab.brisk, filters: [{ to: ['p2', 'p3'], type: 'decision', then: { kind: 'drop' } }] },
+    network: { delay: lab.brisk, filters: [filters.drop({ to: ['p2', 'p3'], type: 'decision' })] },
     faults: [
       { kind: 'crash', node: 'c', at: 20 },
       { kind: 'crash', node: 'p1', at: 30, restartAfter: 50 },
@@ -173,10 +167,7 @@ export const forgetsEarly = figure({
   world: lab.calm(2, 8, {
     network: {
       delay: lab.brisk,
-      filters: [
-        { to: 'p2', type: 'decision', then: { kind: 'drop' } },
-        { from: 'p2', to: 'p1', then: { kind: 'drop' } },
-      ],
+      filters: [filters.drop({ to: 'p2', type: 'decision' }), filters.drop({ from: 'p2', to: 'p1' })],
     },
   }),
   script: [t1],

@@ -1,5 +1,4 @@
-import { filters } from '#course';
-import { type Figure, figure } from '#figure';
+import { type Figure, figure, filters } from '#figure';
 import * as gossip from '#lab/03-gossip';
 
 const { askAll, calm, cycle, deletion, update } = gossip;

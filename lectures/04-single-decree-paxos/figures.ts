@@ -2,8 +2,8 @@
  * Runs of lab 04's solution and its known-wrong variants, and of a model of Multi-Paxos. With two proposers, p1 uses
  * even numbers and p2 odd.
  */
-import { type Fault, filters, type MessageFilter, type NodeId, type WorldPlan } from '#course';
-import { type Figure, figure } from '#figure';
+import type { Fault, MessageFilter, NodeId, WorldPlan } from '#course';
+import { type Figure, figure, filters } from '#figure';
 import * as paxos from '#lab/04-single-decree-paxos';
 import * as multi from './multi-paxos.ts';
 import { realTimeOrder } from './safety.ts';

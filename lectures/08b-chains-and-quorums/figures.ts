@@ -1,6 +1,6 @@
 /** The figures of chapter 08b. Most scenarios run twice: with a rule of the algorithm, and without it. */
-import type { MessageFilter, MessageMatch, WorldPlan } from '#course';
-import { type Figure, figure, type NodeId, script } from '#figure';
+import type { MessageFilter, WorldPlan } from '#course';
+import { type Figure, figure, filters, type NodeId, script } from '#figure';
 import { AbdServer, ReadsInOnePhase } from './abd.ts';
 import { AnyServerReads, ChainServer } from './chain.ts';
 import { DynamoServer, StrictQuorumServer, type Version } from './dynamo.ts';
@@ -8,6 +8,7 @@ import { PrimaryBackup, PrimaryReadsAlone } from './primary-backup.ts';
 import { isLinearizable, read, view, write } from './register.ts';
 
 const { ask, crash, wait } = script;
+const { delay, drop } = filters;
 
 const label: NonNullable<Figure['label']> = (it) => {
   if (it.copy) return `${it.type} ${it.copy.value}, tag ${it.copy.counter}${it.copy.writer}`;
@@ -24,8 +25,6 @@ const label: NonNullable<Figure['label']> = (it) => {
 const judged = { properties: [isLinearizable], label };
 
 const server = (id: NodeId, unreachable: NodeId[] = []) => ({ id, role: 'server', options: { unreachable } });
-const delay = (match: MessageMatch, ms: number): MessageFilter => ({ ...match, then: { kind: 'deliver', delay: ms } });
-const lose = (match: MessageMatch): MessageFilter => ({ ...match, then: { kind: 'drop' } });
 
 const worldOf = (ids: NodeId[], ...filters: MessageFilter[]): WorldPlan => ({
   nodes: ids.map((id) => server(id)),
@@ -92,7 +91,7 @@ export const readAtHead = figure({
 export const chainRepair = figure({
   ...judged,
   roles: { server: ChainServer },
-  world: worldOf(abc, lose({ from: 'b', to: 'c' })),
+  world: worldOf(abc, drop({ from: 'b', to: 'c' })),
   script: [
     ask('a', write(7)),
     wait(3),
@@ -144,7 +143,7 @@ export const siblings = figure({
   // With commas, two siblings would look like one basket with two items.
   state: ({ status }) => ({ values: `[${status.values.join(' | ')}]` }),
   roles: { server: DynamoServer },
-  world: worldOf(abc, lose({ to: ['a', 'c'], type: 'store' }), delay({ to: 'c', type: 'query' }, 3)),
+  world: worldOf(abc, drop({ to: ['a', 'c'], type: 'store' }), delay({ to: 'c', type: 'query' }, 3)),
   script: [ask('a', write('milk')), wait(5), ask('c', write('eggs')), wait(5), ask('a', read(1))],
   marks: [
     'a is asked write',

@@ -1,7 +1,9 @@
 /** The appendix's figures: counterexamples to lab 00's known-wrong variants, and two histories of a register. */
-import { figure, script } from '#figure';
+import { figure, filters, script } from '#figure';
 import * as warmUp from '#lab/00-warm-up';
 import { Client, Copy, isLinearizable } from './register.ts';
+
+const { ask, crash, wait } = script;
 
 /** A client that reports every answer that arrives. */
 const careless = { lab: '00', variant: 'no-duplicate-check', test: 'lossy-storm', state: () => ({}) };
@@ -58,17 +60,17 @@ const halfWritten = (bobsCopy: string, cysCopy: string) => ({
       { id: 'bob', role: 'client', options: { copies: [bobsCopy] } },
       { id: 'cy', role: 'client', options: { copies: [cysCopy] } },
     ],
-    network: { delay: 2, filters: [{ from: 'ann', to: 'b', then: { kind: 'drop' } }] },
+    network: { delay: 2, filters: [filters.drop({ from: 'ann', to: 'b' })] },
     until: 30,
   } as const,
   script: [
-    script.ask('ann', { type: 'write', value: 1 }),
-    script.wait(3),
-    script.crash('ann'),
-    script.wait(2),
-    script.ask('bob', { type: 'read' }),
-    script.wait(6),
-    script.ask('cy', { type: 'read' }),
+    ask('ann', { type: 'write', value: 1 }),
+    wait(3),
+    crash('ann'),
+    wait(2),
+    ask('bob', { type: 'read' }),
+    wait(6),
+    ask('cy', { type: 'read' }),
   ],
   operations: true,
 });
