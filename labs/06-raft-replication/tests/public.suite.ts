@@ -7,7 +7,7 @@ import { script, type Test, times } from '#course';
 import * as raft from './index.ts';
 
 const { ask, crash, heal, isolate, reboot, restart, wait } = script;
-const { append, cas, commits, emptying, gets, mustApply, put, read, servers, settles } = raft;
+const { append, cas, commits, emptying, gets, expectApplied, put, read, servers, settles } = raft;
 
 const leader = raft.scriptedLeader('p1', 2, [1, 2, 2]);
 const command = put('ann', 1, 'a');
@@ -38,7 +38,7 @@ export const publicTests: readonly Test[] = [
       ask('s2', command),
       wait(1),
       ask('s1', command),
-      ['s1', 's2', 's3'].map((node) => mustApply(node, command)),
+      ['s1', 's2', 's3'].map((node) => expectApplied(node, command)),
     ],
   }),
 
@@ -83,7 +83,7 @@ export const publicTests: readonly Test[] = [
       commits('s1', command),
       wait(raft.MOMENT),
       restart('s3'),
-      mustApply('s3', command, raft.REPAIR),
+      expectApplied('s3', command, raft.REPAIR),
       wait(2 * raft.INTERVAL),
       isolate('s2'),
       reboot('s3'),

@@ -84,7 +84,7 @@ export const publicTests: readonly Test[] = [
     title: 'a leader is asked to hand over to a follower that has been reachable all along',
     ownRule: raft.transferCompletes,
     world: raft.reliable(machines('s1 s2 s3', configuration('s1 s2 s3'), { s1: raft.timeout(500) })),
-    script: [takesOffice('s1'), ask('s1', raft.transfer(1, 's3')), raft.mustLead('s3')],
+    script: [takesOffice('s1'), ask('s1', raft.transfer(1, 's3')), raft.expectLeader('s3')],
   }),
 
   raft.partB.scenario({
@@ -108,7 +108,7 @@ export const publicTests: readonly Test[] = [
     world: raft.reliable(machines('s1 s2 s3', configuration('s1 s2 s3'), { all: { checkQuorum: true } }), {
       requests: raft.askingOthers(leaves, 's2 s3', 800),
     }),
-    script: [takesOffice('s1'), ask('s1', leaves), raft.mustBeMade(leaves, 2400), wait(2000)],
+    script: [takesOffice('s1'), ask('s1', leaves), raft.expectConfiguration(leaves, 2400), wait(2000)],
   }),
 
   raft.partD.scenario({

@@ -69,7 +69,7 @@ export const keeps = (wanted: Partial<Status>, after: string, within = AT_ONCE):
     `${after}, so its status should still say ${inWords(wanted)}.`,
   );
 
-export const mustSend = (to: NodeId, fields: Parameters<typeof sends>[2], sentence: string): Instruction =>
+export const expectSent = (to: NodeId, fields: Parameters<typeof sends>[2], sentence: string): Instruction =>
   expect(sends('s1', to, fields), SOON, sentence);
 
 export const timesOut = (term: number, role: Role = 'candidate'): Script => [
@@ -88,7 +88,7 @@ export const requestVote = (term: number, log = [1]) => raft.requestVote(term, l
 
 export const grants = (candidate: NodeId, term: number, why: string, log?: number[]): Script => [
   says(candidate, requestVote(term, log)),
-  mustSend(
+  expectSent(
     candidate,
     { type: 'voteReply', term, granted: true },
     `${why}, but s1 did not send ${candidate} its vote for term ${term}.`,

@@ -1,13 +1,13 @@
 /** The checks of the steps of part C: the up-to-date rule. */
 import { lessonStep } from '#course';
 import * as raft from '../index.ts';
-import { check, grants, inWords, mustSend, refuses, shows, standsAfter } from './common.ts';
+import { check, expectSent, grants, inWords, refuses, shows, standsAfter } from './common.ts';
 
 /** `log`: the terms of the entries that s1 has. */
 const reports = (hint: string, log: number[], fields: { [name: string]: number }) =>
   check(hint, { term: 5, log }, [
     standsAfter('A whole timeout passed'),
-    mustSend(
+    expectSent(
       'p1',
       { type: 'requestVote', ...fields },
       `The log of s1 ${raft.describeEnd(raft.endOf(log))}, but s1 sent no \`requestVote\` with ${inWords(fields)}.`,

@@ -3,6 +3,7 @@ import { type Instruction, lessonStep, type NodeId, type Script, script, times }
 import * as raft from '../index.ts';
 import {
   check,
+  expectSent,
   five,
   fixed,
   follows,
@@ -13,7 +14,6 @@ import {
   keepsLeading,
   keepsTimer,
   LATER,
-  mustSend,
   nextHeartbeat,
   refuses,
   SOON,
@@ -42,7 +42,7 @@ const winsPreVote = (term = 5, voters = ['p1']): Script => [
   asks,
   voters.map((voter) => says(voter, preVoteReply(term, 6))),
   shows({ term: 6, votedFor: 's1' }, 'A majority granted s1 a pre-vote for term 6'),
-  mustSend('p1', { type: 'requestVote', term: 6 }, 's1 won its pre-vote, but did not ask p1 for a real vote.'),
+  expectSent('p1', { type: 'requestVote', term: 6 }, 's1 won its pre-vote, but did not ask p1 for a real vote.'),
 ];
 
 const askFirst = lessonStep('D1', 'Ask first', 'server.ts', [
@@ -102,7 +102,7 @@ const askFirst = lessonStep('D1', 'Ask first', 'server.ts', [
 
 const preVotes = (asked: number, log: number[], granted: boolean, which: string, asker = 'p1'): Script => [
   says(asker, preVote(asked, log)),
-  mustSend(
+  expectSent(
     asker,
     { type: 'preVoteReply', term: 5, asked, granted },
     `s1 did not answer a pre-vote ${which} with ${inWords({ term: 5, asked, granted })}.`,
@@ -164,7 +164,7 @@ const stickWithLeader = lessonStep('D3', 'Stick with a live leader', 'server.ts'
   ]),
   check('Telling an old leader', { ...checking, term: 5 }, [
     says('p1', heartbeat(4)),
-    mustSend(
+    expectSent(
       'p1',
       { type: 'appendReply', term: 5, success: false },
       's1 did not answer an old heartbeat with term: 5, success: false.',

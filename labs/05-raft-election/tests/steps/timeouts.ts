@@ -4,6 +4,7 @@ import * as raft from '../index.ts';
 import {
   AT_ONCE,
   check,
+  expectSent,
   firstVote,
   fixed,
   hasVoted,
@@ -12,7 +13,6 @@ import {
   inWords,
   keepsLeading,
   keepsTimer,
-  mustSend,
   nextHeartbeat,
   requestVote,
   SOON,
@@ -45,7 +45,7 @@ const sendHeartbeats = lessonStep('B2', 'Send heartbeats', 'server.ts', [
   check('The first heartbeat', { term: 5 }, [
     wins(6),
     ['p1', 'p2'].map((peer) =>
-      mustSend(
+      expectSent(
         peer,
         { type: 'appendEntries', ...emptyHeartbeat },
         `s1 won, but did not send ${peer} a heartbeat with ${inWords(emptyHeartbeat)}.`,

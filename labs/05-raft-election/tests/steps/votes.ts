@@ -4,6 +4,7 @@ import * as raft from '../index.ts';
 import {
   AT_ONCE,
   check,
+  expectSent,
   firstVote,
   five,
   follows,
@@ -13,7 +14,6 @@ import {
   inWords,
   keeps,
   LATER,
-  mustSend,
   refuses,
   requestVote,
   SOON,
@@ -131,7 +131,7 @@ const answers = (term: number, round: number): Script => {
   const reply = { term, success: true, round, matchIndex: 0 };
   return [
     says('p1', heartbeat(term, round)),
-    mustSend('p1', { type: 'appendReply', ...reply }, `s1 did not answer its leader with ${inWords(reply)}.`),
+    expectSent('p1', { type: 'appendReply', ...reply }, `s1 did not answer its leader with ${inWords(reply)}.`),
   ];
 };
 
@@ -165,7 +165,7 @@ const fourPeers = ['p1', 'p2', 'p3', 'p4'];
 const stands = (term: number): Script => [
   shows({ role: 'candidate', term, votedFor: 's1', leader: null }, 's1 heard nothing for a whole timeout', LATER),
   fourPeers.map((peer) =>
-    mustSend(
+    expectSent(
       peer,
       { type: 'requestVote', term },
       `s1 stood in term ${term}, but did not ask ${peer} for a vote in that term.`,

@@ -371,7 +371,7 @@ const commit = lessonStep('A6', 'Commit', 'server.ts', [
         MOMENT,
         's1 and s2 are a majority, but s1 did not apply ann’s command when s2 replied.',
       ),
-      raft.mustApply('s2', annPuts),
+      raft.expectApplied('s2', annPuts),
     ],
   ),
   ...[4, 5].map((size) =>

@@ -53,7 +53,7 @@ const repairsQuickly = (log: readonly number[]) =>
       { term: 1, log },
     ]),
     [raft.fewRoundTrips],
-    [isElected('s1'), ask('s1', annPuts), raft.mustApply('s2', annPuts, REPAIR)],
+    [isElected('s1'), ask('s1', annPuts), raft.expectApplied('s2', annPuts, REPAIR)],
   );
 
 const giveHints = lessonStep('B1', 'Give hints', 'server.ts', [

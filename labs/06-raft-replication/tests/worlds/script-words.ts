@@ -123,7 +123,7 @@ export const afterReplication = (node: NodeId): Parameters<typeof expect>[3] => 
 export const strictly = (instruction: Instruction): Instruction =>
   instruction.kind === 'expect' ? { ...instruction, progress: undefined } : instruction;
 
-export const mustApply = (node: NodeId, request: raft.ClientRequest, within = PATIENCE): Instruction =>
+export const expectApplied = (node: NodeId, request: raft.ClientRequest, within = PATIENCE): Instruction =>
   expect(
     applies(node, request),
     within,
@@ -147,7 +147,12 @@ export const asks = (node: NodeId, request: raft.ClientRequest): Script => [
 ];
 
 /** A missing reply, or one other than `result`, violates the scenario's own rule. */
-export function mustReply(node: NodeId, request: raft.ClientRequest, result?: string, within = PATIENCE): Instruction {
+export function expectReply(
+  node: NodeId,
+  request: raft.ClientRequest,
+  result?: string,
+  within = PATIENCE,
+): Instruction {
   const reply = result === undefined ? 'a reply' : `the reply "${result}"`;
   const { type, client, seq } = request;
   const sentence = `The ${type} from "${client}" with seq ${seq} does not receive ${reply} from ${node}.`;
@@ -156,7 +161,7 @@ export function mustReply(node: NodeId, request: raft.ClientRequest, result?: st
 
 export const gets = (node: NodeId, request: raft.ClientRequest, result?: string): Script => [
   ask(node, request),
-  mustReply(node, request, result),
+  expectReply(node, request, result),
 ];
 
 export function someoneApplies({ client, seq }: raft.ClientRequest): Instruction {

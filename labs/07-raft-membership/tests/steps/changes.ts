@@ -204,7 +204,7 @@ const makeChange = lessonStep('A5', 'Make a change', 'server.ts', [
     heal('late'),
     isAnswered(1, 's2 acknowledged the first change, but s1 did not answer it with `changed`.'),
     isAnswered(2, 'A change was in progress, but s1 did not refuse a second one with `busy`.'),
-    raft.mustReply('s1', bobPuts),
+    raft.expectReply('s1', bobPuts),
   ]),
   check('Counting only when a reply arrives', voters('s1 s2'), changeRules, [
     takesOffice,
@@ -212,7 +212,7 @@ const makeChange = lessonStep('A5', 'Make a change', 'server.ts', [
     crash('s2'),
     raft.tries('s1', cyReads),
     makes('s1', remove(1, 's2')),
-    raft.mustReply('s1', cyReads),
+    raft.expectReply('s1', cyReads),
   ]),
   check('Not expecting a reply from a removed server', voters('s1 s2 s3'), changeRules, [
     hold({ from: 's3', type: 'appendReply' }),
@@ -222,7 +222,7 @@ const makeChange = lessonStep('A5', 'Make a change', 'server.ts', [
     wait(MOMENT),
     makes('s1', addLearner(2, 's3')),
     ask('s1', bobPuts),
-    raft.mustApply('s3', bobPuts, REPAIR),
+    raft.expectApplied('s3', bobPuts, REPAIR),
   ]),
   check(
     'Keeping a request from an earlier term',
@@ -236,7 +236,7 @@ const makeChange = lessonStep('A5', 'Make a change', 'server.ts', [
       expect(becomes('s2', 'leader'), REPAIR, 's1 was cut off, but s2 did not become leader.'),
       serves('s2', 'bob'),
       heal(),
-      raft.mustApply('s1', raft.put('bob', 1, 'x'), REPAIR),
+      raft.expectApplied('s1', raft.put('bob', 1, 'x'), REPAIR),
       crash('s2'),
       reboot('s3'),
       leads,
@@ -273,7 +273,7 @@ const promoteLearner = lessonStep('A6', 'Promote', 'server.ts', [
   check('While you wait, and when you give up', withLearner, promoteRules, [
     learnerDies,
     ask('s1', promote(1, 's3')),
-    raft.mustRefuse('s1', promote(1, 's3'), 'notCaughtUp', 3 * TIMEOUT + MOMENT),
+    raft.expectRefusal('s1', promote(1, 's3'), 'notCaughtUp', 3 * TIMEOUT + MOMENT),
     restart('s3'),
     raft.learnersKeepUp,
     makes('s1', addLearner(2, 's4')),

@@ -66,7 +66,7 @@ export const grantsVote = (why: string): Instruction =>
 
 export const refuses = (request: raft.OperatorRequest, reason: raft.Reason, node = 's1'): Script => [
   ask(node, request),
-  raft.mustRefuse(node, request, reason),
+  raft.expectRefusal(node, request, reason),
 ];
 
 /** Any answer will do, even an earlier one, and the rules judge it. A busy leader may refuse a request or queue it. */

@@ -85,7 +85,7 @@ const startReconfiguring = lessonStep('D2', 'Reconfigure', 'server.ts', [
   check('Waiting for only one learner', twoLearners, promoteRules, [
     learnerDies,
     ask('s1', reconfigure(1, 's1 s4 s3')),
-    raft.mustRefuse('s1', reconfigure(1, 's1 s4 s3'), 'notCaughtUp', 3 * TIMEOUT + MOMENT),
+    raft.expectRefusal('s1', reconfigure(1, 's1 s4 s3'), 'notCaughtUp', 3 * TIMEOUT + MOMENT),
   ]),
   check('Treating the joint entry as the end', twoLearners, answerRules, [
     learnersAreReady,

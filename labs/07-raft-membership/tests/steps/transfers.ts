@@ -119,7 +119,7 @@ const takeOver = lessonStep('B2', 'Take over', 'server.ts', [
     'If you stick with a live leader',
     voters('s1 s2 s3', { ...sticky, s2: raft.timeout(2 * TIMEOUT) }),
     [raft.transferVoteHeard, raft.statusAgrees],
-    [takesOffice, ask('s1', toS2), raft.mustLead('s2'), wait(2 * TIMEOUT)],
+    [takesOffice, ask('s1', toS2), raft.expectLeader('s2'), wait(2 * TIMEOUT)],
   ),
 ]);
 

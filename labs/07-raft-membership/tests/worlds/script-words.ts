@@ -78,7 +78,7 @@ export const orders = (node: NodeId, request: raft.OperatorRequest): Script => [
   may(answers(node, request), timeFor(request)),
 ];
 
-const mustChange = (node: NodeId, request: raft.Change, within = timeFor(request)): Instruction =>
+const expectChanged = (node: NodeId, request: raft.Change, within = timeFor(request)): Instruction =>
   expect(
     output(node, { type: 'changed', id: request.id }),
     within,
@@ -90,10 +90,10 @@ const mustChange = (node: NodeId, request: raft.Change, within = timeFor(request
 export const makes = (node: NodeId, request: raft.Change): Script => [
   ask(node, request),
   never(output(node, { type: 'refused', id: request.id }), 0.1, `${node} refuses ${describeRequest(request)}.`),
-  mustChange(node, request),
+  expectChanged(node, request),
 ];
 
-export const mustRefuse = (
+export const expectRefusal = (
   node: NodeId,
   request: raft.OperatorRequest,
   reason: raft.Reason,
@@ -110,7 +110,7 @@ export const mustRefuse = (
 export const serves = (node: NodeId, client: string): Script => raft.gets(node, raft.put(client, 1, 'x'));
 
 /** Some server must apply a configuration that matches the change, whichever server is leader by then. */
-export function mustBeMade(request: raft.Change, within: number): Instruction {
+export function expectConfiguration(request: raft.Change, within: number): Instruction {
   const where = whereOutput(
     (value) => value.type === 'applied' && value.command.type === 'configuration' && fulfils(value.command, request),
   );
@@ -118,7 +118,7 @@ export function mustBeMade(request: raft.Change, within: number): Instruction {
   return expect({ kind: 'output', where, fields }, within, changeNotMade({ change: request, within }));
 }
 
-export const mustLead = (node: NodeId, within = CHANGE): Instruction =>
+export const expectLeader = (node: NodeId, within = CHANGE): Instruction =>
   expect(raft.becomes(node, 'leader'), within, doesNotLead({ node, within, hasTolerance: within === CHANGE }));
 
 /**

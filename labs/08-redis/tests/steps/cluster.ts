@@ -40,7 +40,7 @@ const claims = {
 const SLOTS = 4;
 const successor = (owner: NodeId, epoch = 4) => ({ ...claims.a1, owner, epoch });
 
-/** Only the `real` nodes run your code. `nodeTimeout` is 2 PERIOD. */
+/** Only the `real` nodes run your code. `nodeTimeout` is 2 periods. */
 function cluster(real: NodeId[], sizes = [3, 1, 1]) {
   const shards = redis.shardsOf(sizes);
   const nodes = scriptedExcept(real, redis.cluster(shards, { slots: redis.slotTable(shards, SLOTS) }));

@@ -32,7 +32,9 @@ const answersPings = (server: keyof typeof pongs, changes: Fields = {}) => [
 ];
 const fallsSilent = (server: NodeId) => [ask(server, { type: 'reply', on: 'ping' }), wait(INSTANT)];
 
-/** By default only s1 runs your code, the quorum is a majority, `downAfter` is 2 PERIOD, and `failoverTimeout` is 5 PERIOD. */
+/**
+ * By default only s1 runs your code, the quorum is a majority, `downAfter` is 2 periods, and `failoverTimeout` is 5.
+ */
 function sentinels(count: number, options: Partial<SentinelOptions> = {}, real = ['s1']) {
   const nodes = scriptedExcept(real, [...redis.servers(watched), ...redis.sentinels(count, watched, options)]);
   return (hint: string, script: Script) =>

@@ -9,7 +9,7 @@ const { may, wait } = script;
  * s1, one of three servers, is elected after 200 ms. From 260 ms on, nothing goes from the first side to the second for
  * a while.
  */
-function cut(from: NodeId[], to: NodeId[], oneWay: boolean): PlannedWorld {
+function partitioned(from: NodeId[], to: NodeId[], oneWay: boolean): PlannedWorld {
   const options = { preVote: true, checkQuorum: true, heartbeatInterval: 100 };
   const nodes = raft.cluster(...[200, 400, 280].map((ms) => ({ ...raft.timeout(ms), ...options })));
   return raft.calm(nodes, 3000, { faults: [{ kind: 'partition', at: 260, for: 1500, sides: [from, to], oneWay }] });
@@ -165,7 +165,7 @@ export const stableLeaderTests: readonly Test[] = [
     title: 'a follower can send but not receive',
     ownRule: raft.leaderStickiness,
     properties: [raft.leaderStickiness, raft.preVoteFirst, ...raft.earlierParts],
-    world: cut(['s1', 's2'], ['s3'], true),
+    world: partitioned(['s1', 's2'], ['s3'], true),
     script: [],
   }),
 
@@ -174,7 +174,7 @@ export const stableLeaderTests: readonly Test[] = [
     title: 'the leader can send but not receive',
     ownRule: raft.checkQuorum,
     properties: [raft.checkQuorum, raft.preVoteFirst, ...raft.earlierParts],
-    world: cut(['s2', 's3'], ['s1'], true),
+    world: partitioned(['s2', 's3'], ['s1'], true),
     script: [],
   }),
 
@@ -183,7 +183,7 @@ export const stableLeaderTests: readonly Test[] = [
     title: 'the leader can receive but not send',
     ownRule: raft.preVoteFirst,
     properties: [raft.preVoteFirst, raft.leaderStickiness, ...raft.earlierParts],
-    world: cut(['s1'], ['s2', 's3'], true),
+    world: partitioned(['s1'], ['s2', 's3'], true),
     script: [],
   }),
 
@@ -192,7 +192,7 @@ export const stableLeaderTests: readonly Test[] = [
     title: 'the leader s1 and s3 are cut off from each other, and both reach s2',
     ownRule: raft.leaderStickiness,
     properties: [raft.leaderStickiness, raft.preVoteFirst, ...raft.earlierParts],
-    world: cut(['s1'], ['s3'], false),
+    world: partitioned(['s1'], ['s3'], false),
     script: [],
   }),
 ];

@@ -3,7 +3,7 @@ import { type NodeId, type Script, script, type Test, times, typed } from '#cour
 import * as raft from '#lab/06-raft-replication';
 import { SLOW_DEADLINE, slowNetwork } from './slow-network.ts';
 
-const { commits, leads, mustApply, partA, put, says, scriptedLeader, servers, settles, tries } = raft;
+const { commits, leads, expectApplied, partA, put, says, scriptedLeader, servers, settles, tries } = raft;
 const { ask, crash, delivered, heal, hold, isolate, may, reboot, release, sends, wait } = script;
 const { whereMessage } = typed<raft.RaftTypes>();
 
@@ -102,7 +102,7 @@ const twoOf = (size: 'four' | 'five'): Test =>
       tries('s1', command),
       heal(),
       isolate('s4'),
-      mustApply('s1', command, raft.REPAIR),
+      expectApplied('s1', command, raft.REPAIR),
     ],
   });
 
@@ -197,7 +197,7 @@ export const appendTests: readonly Test[] = [
     title: 'a lone server has entries from earlier terms',
     ownRule: raft.appliedInTheEnd,
     world: raft.reliable(servers([{ term: 2, log: [1, 2] }])),
-    script: [settles('s1'), ask('s1', command), mustApply('s1', command)],
+    script: [settles('s1'), ask('s1', command), expectApplied('s1', command)],
   }),
 
   partA.scenario({
@@ -247,7 +247,7 @@ export const appendTests: readonly Test[] = [
         ask('s1', put('ann', i + 1, 'a')),
         wait(20),
         heal(),
-        mustApply('s2', put('ann', i + 1, 'a'), SLOW_DEADLINE),
+        expectApplied('s2', put('ann', i + 1, 'a'), SLOW_DEADLINE),
       ]),
     ],
   }),

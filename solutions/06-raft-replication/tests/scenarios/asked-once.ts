@@ -9,7 +9,7 @@ const requests = [raft.read('bob', 1), raft.put('bob', 1, 'b')].map(
     id: request.type,
     title: `a ${request.type}`,
     ask: raft.tries('s1', request),
-    answer: [raft.mustReply('s1', request, undefined, raft.EVENTUALLY)],
+    answer: [raft.expectReply('s1', request, undefined, raft.EVENTUALLY)],
   }),
 );
 

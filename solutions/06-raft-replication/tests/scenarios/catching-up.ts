@@ -6,7 +6,7 @@ import { crashesInTurn } from './crashes-in-turn.ts';
 import { leadsAgain } from './earlier-terms.ts';
 import { longOutage, repairLost, repairUnderLoad } from './repairs.ts';
 
-const { commits, EVENTUALLY, leads, mustApply, partB, put, REPAIR, servers, settles, timeout } = raft;
+const { commits, EVENTUALLY, leads, expectApplied, partB, put, REPAIR, servers, settles, timeout } = raft;
 const { ask, crash, heal, hold, isolate, may, reboot, release, restart, sends, wait } = script;
 
 const command = put('ann', 1, 'a');
@@ -34,7 +34,7 @@ function repair(id: string, title: string, leader: number[], follower: number[],
       raft.asksForVotes(term + 1),
       raft.says('p1', raft.voteReply(term + 1)),
       ask('s1', command),
-      mustApply('s2', command, REPAIR),
+      expectApplied('s2', command, REPAIR),
     ],
   });
 }
@@ -60,7 +60,7 @@ const busy = (id: string, what: string, mix: Instruction, healing: Script): Test
     world: raft.reliable(servers([{}, {}, {}]), {
       requests: raft.stream(300, 401, 5, (client) => put(client, 1, 'a')),
     }),
-    script: [wait(400), mix, wait(1600), healing, ask('s1', command), mustApply('s3', command, REPAIR)],
+    script: [wait(400), mix, wait(1600), healing, ask('s1', command), expectApplied('s3', command, REPAIR)],
   });
 
 const leader = raft.scriptedLeader('p1', 2, [1, 2, 2, 2]);
@@ -159,7 +159,7 @@ export const catchUpTests: readonly Test[] = [
       raft.says('p1', raft.heartbeat(2)),
       wins(3),
       ask('s1', command),
-      mustApply('s2', command, REPAIR),
+      expectApplied('s2', command, REPAIR),
     ],
   }),
 
@@ -204,7 +204,7 @@ export const catchUpTests: readonly Test[] = [
       leads('s1'),
       heal('late'),
       ask('s1', command),
-      mustApply('s2', command, REPAIR),
+      expectApplied('s2', command, REPAIR),
     ],
   }),
 
@@ -265,7 +265,7 @@ export const catchUpTests: readonly Test[] = [
         wait(raft.INTERVAL + raft.MOMENT),
         restart('s3'),
       ]),
-      mustApply('s3', bobPuts, EVENTUALLY),
+      expectApplied('s3', bobPuts, EVENTUALLY),
     ],
   }),
 
@@ -280,7 +280,7 @@ export const catchUpTests: readonly Test[] = [
       crash('s1'),
       may(raft.becomes('s2', 'leader'), EVENTUALLY),
       ask('s2', bobPuts),
-      mustApply('s3', bobPuts, EVENTUALLY),
+      expectApplied('s3', bobPuts, EVENTUALLY),
     ],
   }),
 ];

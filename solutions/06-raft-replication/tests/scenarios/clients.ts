@@ -166,7 +166,7 @@ export const clientTests: readonly Test[] = [
       leads('s2'),
       tries('s2', command),
       heal('late'),
-      raft.mustReply('s2', command),
+      raft.expectReply('s2', command),
     ],
   }),
 
@@ -179,7 +179,7 @@ export const clientTests: readonly Test[] = [
       leadsAgain(times(3, (i) => asks('s1', read('ann', i + 1)))),
       ask('s1', read('cy', 1)),
       ask('s1', put('c1', 1, 'lost')),
-      raft.mustReply('s1', put('c1', 1, 'lost'), 'ok', raft.REPAIR),
+      raft.expectReply('s1', put('c1', 1, 'lost'), 'ok', raft.REPAIR),
       asks('s1', read('ann', 4)),
     ],
   }),

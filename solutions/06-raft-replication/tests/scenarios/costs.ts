@@ -2,7 +2,7 @@
 import { script, type Test, times } from '#course';
 import * as raft from '#lab/06-raft-replication';
 
-const { leads, mustApply, partB, put, servers, strictly } = raft;
+const { leads, expectApplied, partB, put, servers, strictly } = raft;
 const { ask, expect, may, wait } = script;
 
 /** In ms. The whole script fits into a few of these heartbeat intervals. */
@@ -29,7 +29,7 @@ const oneAtATime = (id: string, size: number): Test =>
       wait(10),
       times(12, (i) => [
         ask('s1', put('ann', i + 1, 'a')),
-        strictly(mustApply('s1', put('ann', i + 1, 'a'), LONG_INTERVAL / 2 + 2 * raft.DELAY + 1)),
+        strictly(expectApplied('s1', put('ann', i + 1, 'a'), LONG_INTERVAL / 2 + 2 * raft.DELAY + 1)),
         wait(10),
       ]),
     ],
@@ -48,7 +48,7 @@ const steadyCommands = (id: string, size: number, gap: number): Test =>
       delay: 0.4,
       requests: raft.stream(12 / gap, 263, gap, (client) => put(client, 1, 'a')),
     }),
-    script: [wait(262), strictly(mustApply('s1', put('c1', 1, 'a'), 1 + 10 + 0.8 + 0.2))],
+    script: [wait(262), strictly(expectApplied('s1', put('c1', 1, 'a'), 1 + 10 + 0.8 + 0.2))],
   });
 
 export const costTests: readonly Test[] = [

@@ -28,8 +28,8 @@ const beforeStream = (id: string, first: raft.ClientRequest, then: raft.ClientRe
       wait(263),
       ask('s1', first),
       first.type === 'read'
-        ? raft.strictly(raft.mustReply('s1', first, undefined, 4 * 20))
-        : [raft.strictly(raft.mustApply('s1', first, 11)), may(raft.replies('s1', first), 4 * 20)],
+        ? raft.strictly(raft.expectReply('s1', first, undefined, 4 * 20))
+        : [raft.strictly(raft.expectApplied('s1', first, 11)), may(raft.replies('s1', first), 4 * 20)],
     ],
   });
 
@@ -55,7 +55,7 @@ export const deadlineTests: readonly Test[] = [
       leads('s1'),
       wait(1000),
       ask('s1', read('ann', 1)),
-      raft.mustReply('s1', read('ann', 1), '', SLOW_DEADLINE),
+      raft.expectReply('s1', read('ann', 1), '', SLOW_DEADLINE),
     ],
   }),
 ];

@@ -5,7 +5,7 @@
 import { type NodeId, type Script, script, type Test, times } from '#course';
 import * as raft from '#lab/06-raft-replication';
 
-const { commits, mustApply, put, read, servers, settles, timeout } = raft;
+const { commits, expectApplied, put, read, servers, settles, timeout } = raft;
 const { ask, crash, heal, hold, isolate, may, pause, restart, resume, sendsMatching, wait } = script;
 
 const partA = raft.part('A', []);
@@ -147,7 +147,7 @@ export const dutyTests: readonly Test[] = [
       heal(),
       resume('s1'),
       askAll('s2 s3', second),
-      mustApply('s1', second, raft.EVENTUALLY),
+      expectApplied('s1', second, raft.EVENTUALLY),
     ],
   }),
 
@@ -156,7 +156,7 @@ export const dutyTests: readonly Test[] = [
     title: 'a follower misses a command while it is down, and restarts in an idle cluster',
     ownRule: raft.followerRepaired,
     world: raft.reliable(three),
-    script: [misses('s3', 1), mustApply('s3', first, raft.EVENTUALLY)],
+    script: [misses('s3', 1), expectApplied('s3', first, raft.EVENTUALLY)],
   }),
 
   partB.scenario({
@@ -164,7 +164,7 @@ export const dutyTests: readonly Test[] = [
     title: 'one of five servers is down from the start, and misses two commands; it restarts, and more commands follow',
     ownRule: raft.followerRepaired,
     world: raft.reliable(five, { requests: moreCommands }),
-    script: [crash('s3'), misses('s3', 2), mustApply('s3', first, raft.EVENTUALLY)],
+    script: [crash('s3'), misses('s3', 2), expectApplied('s3', first, raft.EVENTUALLY)],
   }),
 
   partC.scenario({

@@ -164,7 +164,7 @@ export const sendingTests: readonly Test[] = [
       release({ from: 's2' }),
       wait(raft.MOMENT),
       heal('late'),
-      raft.mustReply('s1', lateRead),
+      raft.expectReply('s1', lateRead),
     ],
   }),
 

@@ -133,7 +133,7 @@ export const snapshotTests: readonly Test[] = [
       wait(3 * raft.INTERVAL),
       heal(),
       ask('s1', put('ann', 3, 'c')),
-      raft.mustApply('s2', put('ann', 3, 'c'), raft.REPAIR),
+      raft.expectApplied('s2', put('ann', 3, 'c'), raft.REPAIR),
     ],
   }),
 

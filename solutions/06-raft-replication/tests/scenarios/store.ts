@@ -15,7 +15,7 @@ const followedBy = (latest: raft.ClientRequest, ...meanwhile: Script): Script =>
   ask('s1', latest),
   wait(1),
   meanwhile,
-  raft.mustReply('s1', latest),
+  raft.expectReply('s1', latest),
 ];
 
 export const storeTests: readonly Test[] = [
@@ -80,12 +80,12 @@ export const storeTests: readonly Test[] = [
         settles('s1'),
         ask('s1', append(one, 11, 'a')),
         ask('s1', cas(eleven, 1, 'b', 'c')),
-        raft.mustReply('s1', append(one, 11, 'a')),
-        raft.mustReply('s1', cas(eleven, 1, 'b', 'c')),
+        raft.expectReply('s1', append(one, 11, 'a')),
+        raft.expectReply('s1', cas(eleven, 1, 'b', 'c')),
         ask('s1', read(one, 12)),
         ask('s1', read(eleven, 2, 'y')),
-        raft.mustReply('s1', read(one, 12)),
-        raft.mustReply('s1', read(eleven, 2)),
+        raft.expectReply('s1', read(one, 12)),
+        raft.expectReply('s1', read(eleven, 2)),
       ],
     });
   }),

@@ -97,7 +97,7 @@ export const changeTests: readonly Test[] = [
       ask('s1', put('bob', 1, 'b')),
       wait(1),
       makes('s1', remove(1, 's2')),
-      raft.mustReply('s1', put('bob', 1, 'b')),
+      raft.expectReply('s1', put('bob', 1, 'b')),
     ],
   }),
 
@@ -113,7 +113,7 @@ export const changeTests: readonly Test[] = [
       makes('s1', addLearner(2, 's3')),
       makes('s1', remove(3, 's3')),
       ask('s1', promote(4, 's3')),
-      raft.mustRefuse('s1', promote(4, 's3'), 'invalid'),
+      raft.expectRefusal('s1', promote(4, 's3'), 'invalid'),
       ask('s1', addLearner(5, 's1')),
       expect(raft.answers('s1', addLearner(5, 's1')), raft.CHANGE, 's1 does not answer addLearner s1 (id 5).'),
     ],

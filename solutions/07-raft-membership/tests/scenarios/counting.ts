@@ -157,7 +157,7 @@ export const countingTests: readonly Test[] = [
         s2: { ...raft.timeout(400), log: [1, change(1, 's1 s2 p1')] },
       }),
     ),
-    script: [leaderOf('p1', 1, [1])(1, 1, 1), raft.mustLead('s2', 900)],
+    script: [leaderOf('p1', 1, [1])(1, 1, 1), raft.expectLeader('s2', 900)],
   }),
 
   scenario({

@@ -18,10 +18,10 @@ const patient = raft.timeout(800);
 const retried = (nodes: readonly NodePlan[], change: raft.Change, servers: string, ...fault: Script) => ({
   ownRule: raft.changesMade,
   world: raft.reliable(nodes, { requests: raft.retrying(change, servers) }),
-  script: [takesOffice('s1'), fault, raft.mustBeMade(change, raft.EVENTUALLY)],
+  script: [takesOffice('s1'), fault, raft.expectConfiguration(change, raft.EVENTUALLY)],
 });
 
-const handsOver = [ask('s1', transfer(1, 's2')), raft.mustLead('s2', raft.EVENTUALLY)];
+const handsOver = [ask('s1', transfer(1, 's2')), raft.expectLeader('s2', raft.EVENTUALLY)];
 
 const late = put('bob', 1, 'b');
 const transferFails = (fault: Instruction) => ({
@@ -180,7 +180,7 @@ export const dutyTests: readonly Test[] = [
     }),
     script: [
       raft.leaderOf('p1', 1, [1, raft.change(1, 's1 s2 p1 + s1 s2 s3')])(0, 2, 1),
-      raft.mustBeMade(reconfigure(1, 's1 s2 s3'), raft.EVENTUALLY),
+      raft.expectConfiguration(reconfigure(1, 's1 s2 s3'), raft.EVENTUALLY),
     ],
   }),
 

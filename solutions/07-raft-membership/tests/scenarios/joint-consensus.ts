@@ -154,7 +154,7 @@ export const jointTests: readonly Test[] = [
     world: raft.reliable(
       machines('s1 s2', configuration('s1', 's2'), { all: { ...all, log: [1, change(1, 's1 + s1 s2')] } }),
     ),
-    script: [raft.leads('s1'), raft.mustBeMade(reconfigure(1, 's1 s2'), raft.JOINT)],
+    script: [raft.leads('s1'), raft.expectConfiguration(reconfigure(1, 's1 s2'), raft.JOINT)],
   }),
 
   scenario({
@@ -180,7 +180,7 @@ export const jointTests: readonly Test[] = [
       machines('s1 s2', configuration('s1', 's2'), { all: { ...all, log: [1, change(1, 's1 + s1 s2')] } }),
       { requests: raft.stream(840, 205, 3, (client) => put(client, 1, 'x')) },
     ),
-    script: [raft.leads('s1'), raft.mustBeMade(reconfigure(1, 's1 s2'), 10 * 200 + raft.CHANGE)],
+    script: [raft.leads('s1'), raft.expectConfiguration(reconfigure(1, 's1 s2'), 10 * 200 + raft.CHANGE)],
   }),
 
   scenario({
@@ -190,8 +190,8 @@ export const jointTests: readonly Test[] = [
     world: raft.reliable(machines('s1 s2 s3 p1', configuration('s2 s3 p1', 's1'), { all: { ...all, log: toOne } })),
     script: [
       raft.leaderOf('p1', 1, toOne)(2, 2, 2),
-      raft.mustLead('s1', 500),
-      raft.mustBeMade(reconfigure(1, 's1'), raft.JOINT),
+      raft.expectLeader('s1', 500),
+      raft.expectConfiguration(reconfigure(1, 's1'), raft.JOINT),
     ],
   }),
 
@@ -202,10 +202,13 @@ export const jointTests: readonly Test[] = [
     world: raft.reliable(machines('s1 s2 s3 s4 s5', configuration('s1 s2', 's3 s4'), { all, s3: raft.timeout(300) })),
     script: [
       takesOffice('s1'),
-      [reconfigure(2, ''), reconfigure(3, 's1 s5')].map((it) => [ask('s1', it), raft.mustRefuse('s1', it, 'invalid')]),
+      [reconfigure(2, ''), reconfigure(3, 's1 s5')].map((it) => [
+        ask('s1', it),
+        raft.expectRefusal('s1', it, 'invalid'),
+      ]),
       raft.learnersKeepUp,
       ask('s1', allNew),
-      raft.mustBeMade(allNew, raft.JOINT),
+      raft.expectConfiguration(allNew, raft.JOINT),
       ['s1', 's2'].map(crash),
       reboot('s4'),
       wait(3000),
@@ -219,9 +222,9 @@ export const jointTests: readonly Test[] = [
     world: raft.reliable(machines('s1 p1', configuration('p1', 's1'), { all })),
     script: [
       raft.leaderOf('p1', 1, [1, change(1, 'p1 + s1'), change(1, 's1')])(0, 3, 2),
-      raft.mustLead('s1', EVENTUALLY),
+      raft.expectLeader('s1', EVENTUALLY),
       reboot('s1'),
-      raft.mustLead('s1', EVENTUALLY),
+      raft.expectLeader('s1', EVENTUALLY),
       ask('s1', command),
       raft.someoneApplies(command),
     ],

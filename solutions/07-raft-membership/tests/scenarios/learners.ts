@@ -113,7 +113,7 @@ export const learnerTests: readonly Test[] = [
       takesOffice('s1'),
       makes('s1', addLearner(1, 's2')),
       ask('s1', promote(2, 's2')),
-      raft.mustRefuse('s1', promote(2, 's2'), 'notCaughtUp', SILENCE),
+      raft.expectRefusal('s1', promote(2, 's2'), 'notCaughtUp', SILENCE),
       serves('s1', 'bob'),
       makes('s1', remove(3, 's2')),
     ],
@@ -214,7 +214,7 @@ export const learnerTests: readonly Test[] = [
       may(sendsMatching({ where: raft.carriesChange }), raft.PROMOTION),
       reboot('s1'),
       heal(),
-      raft.mustBeMade(remove(2, 's3'), EVENTUALLY),
+      raft.expectConfiguration(remove(2, 's3'), EVENTUALLY),
     ],
   }),
 ];

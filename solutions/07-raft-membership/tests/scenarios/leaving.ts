@@ -87,7 +87,7 @@ export const leavingTests: readonly Test[] = [
       release({ where: (message) => !raft.carriesChange(message) }),
       wait(raft.MOMENT),
       heal('late'),
-      raft.mustBeMade(leaves, 2400),
+      raft.expectConfiguration(leaves, 2400),
     ],
   }),
 
@@ -158,7 +158,7 @@ export const leavingTests: readonly Test[] = [
         s2: { ...raft.timeout(200), log: [1, change(1, 's1 s2'), 2] },
       }),
     ),
-    script: [raft.mustLead('s1', 700)],
+    script: [raft.expectLeader('s1', 700)],
   }),
 
   scenario({
@@ -168,7 +168,7 @@ export const leavingTests: readonly Test[] = [
     world: raft.reliable(outsiderOfTwo),
     script: [
       hold({ type: 'appendEntries' }),
-      raft.mustLead('s1', 700),
+      raft.expectLeader('s1', 700),
       wait(raft.MOMENT),
       reboot('s1'),
       reboot('s2'),

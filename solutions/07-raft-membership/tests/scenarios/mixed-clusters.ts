@@ -10,14 +10,14 @@ const { configuration, machines, makes, serves } = raft;
  */
 function story(first: NodeId, second: NodeId, third: NodeId, spare: NodeId) {
   const script: Script = [
-    raft.mustLead(first, 700),
+    raft.expectLeader(first, 700),
     ask(first, raft.put('ann', 1, 'a')),
-    [second, third].map((node) => raft.mustApply(node, raft.put('ann', 1, 'a'), raft.REPAIR)),
+    [second, third].map((node) => raft.expectApplied(node, raft.put('ann', 1, 'a'), raft.REPAIR)),
     makes(first, raft.addLearner(1, spare)),
     wait(raft.REPAIR),
     makes(first, raft.promote(2, spare)),
     ask(first, raft.transfer(3, second)),
-    raft.mustLead(second),
+    raft.expectLeader(second),
     raft.commits(second, raft.put('cy', 1, 'c', 'y')), // until then it may drop a read
     raft.gets(second, raft.read('ann', 2), 'a'),
     makes(second, raft.remove(4, first)),

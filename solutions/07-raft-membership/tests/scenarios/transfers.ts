@@ -2,7 +2,7 @@
 import { script, type Test, times, unscored } from '#course';
 import * as raft from '#lab/07-raft-membership';
 
-const { commits, configuration, machines, mustLead, orders, put, requests, serves, takesOffice, timeout } = raft;
+const { commits, configuration, machines, expectLeader, orders, put, requests, serves, takesOffice, timeout } = raft;
 const { transfer, tries } = raft;
 const { ask, assume, crash, expect, heal, hold, may, reboot, release, sendsMatching, wait } = script;
 const { scenario } = raft.partB;
@@ -42,7 +42,7 @@ export const transferTests: readonly Test[] = [
       wait(raft.MOMENT),
       heal(),
       ask('s1', transfer(1, 's2')),
-      mustLead('s2'),
+      expectLeader('s2'),
     ],
   }),
 
@@ -158,7 +158,7 @@ export const transferTests: readonly Test[] = [
       requests('s2', transfer(1, 's1'), 1),
       ['s2', 's3', 's1'].map((node, i) => [
         ask('s1', transfer(2 + i, node)),
-        raft.mustRefuse('s1', transfer(2 + i, node), 'invalid'),
+        raft.expectRefusal('s1', transfer(2 + i, node), 'invalid'),
       ]),
     ],
   }),
@@ -194,7 +194,7 @@ export const transferTests: readonly Test[] = [
       ask('s1', transfer(1, 's2')),
       assume(sendsTimeoutNow, raft.CHANGE, 's1 did not send timeoutNow.'),
       crash('s2'),
-      raft.mustRefuse('s1', transfer(1, 's2'), 'timedOut', GIVEN_UP),
+      raft.expectRefusal('s1', transfer(1, 's2'), 'timedOut', GIVEN_UP),
       serves('s1', 'bob'),
       raft.makes('s1', raft.remove(2, 's2')),
     ],
