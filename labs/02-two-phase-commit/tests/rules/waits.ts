@@ -1,6 +1,6 @@
 /** How long a process may wait before it acts. Only for worlds in which no node pauses. */
 
-import { entry, type NodeId, Overdue, type Ref, type Rule, showName, typed } from '#course';
+import { entry, type NodeId, Overdue, own, type Ref, type Rule, showName, typed } from '#course';
 import { notAsked, whyUndecided } from '../causes/progress.ts';
 import type { CommitTypes } from '../protocol.ts';
 import {
@@ -53,7 +53,7 @@ export const decidesInTime = property<Collecting>({
     },
     crash: (state, { node }) => (node === state.coordinator ? Object.assign(state, { open: {} }) : state),
     output(state, { node, value: { tx }, at, ref }) {
-      const begun = state.open[tx];
+      const begun = own(state.open, tx);
       if (node !== state.coordinator || begun === undefined) return state;
       delete state.open[tx];
       state.exercised = true;
@@ -106,9 +106,10 @@ const asks = (fellowsOf: (work: Work) => NodeId[]) =>
         const { node, at, ref } = fact;
         const before = state.owed[node] ?? {};
         const now: ByTx<Question[]> = {};
-        const whom = (tx: Tx) => [state.coordinator, ...fellowsOf(state.work[tx] ?? {})].filter((to) => to !== node);
+        const whom = (tx: Tx) =>
+          [state.coordinator, ...fellowsOf(own(state.work, tx) ?? {})].filter((to) => to !== node);
         for (const [tx, word] of newsIn(fact))
-          if (word === 'prepared') now[tx] = before[tx] ?? whom(tx).map((to) => ({ to, at, ref }));
+          if (word === 'prepared') entry(now, tx, own(before, tx) ?? whom(tx).map((to) => ({ to, at, ref })));
         state.owed[node] = now;
         return state;
       },
@@ -117,7 +118,7 @@ const asks = (fellowsOf: (work: Work) => NodeId[]) =>
         return state;
       },
       send(state, { node, to, at, ref, message: { type, tx } }) {
-        const questions = state.owed[node]?.[tx] ?? [];
+        const questions = own(state.owed[node], tx) ?? [];
         const late = questions.find((it) => at > it.at + (patience + 0.5) * state.delay);
         if (late !== undefined) {
           const limit = deltas(patience, state.delay);
