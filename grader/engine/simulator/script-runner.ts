@@ -18,7 +18,7 @@ import { changePage, pause, resume } from './faults.ts';
 import { type HeldMessage, type Matcher, matcher, type Sent } from './messages.ts';
 import type { NodeState } from './node-state.ts';
 import { controlEntry, type Entry } from './queue.ts';
-import type { Instruction, Leeway, ScriptAction, Watch } from './script.ts';
+import type { Instruction, Leeway, ScriptAction, ScriptBlame, Watch } from './script.ts';
 import { request } from './workload.ts';
 import type { Director, WorldState } from './world-state.ts';
 
@@ -197,7 +197,7 @@ export class ScriptRunner implements Director {
         const evidence = {
           facts: [this.lastRef, found.ref],
           subject: subjectOf(found, instruction.what),
-          nodes: instruction.blames,
+          ...this.blameOf(instruction),
         } as const;
         this.world.outcome = { kind: 'unexpected', violation: new Violation(evidence, instruction.description) };
       }
@@ -222,17 +222,25 @@ export class ScriptRunner implements Director {
       const awaited = awaitedBy(instruction.what, since === 0 ? 'start' : since, { after: this.lastRef, unmatched });
       const wasEarly = instruction.what.kind === 'output' && this.takeEarly();
       const note = wasEarly ? ' There was such an output before the test began to wait, which does not count.' : '';
-      const statuses = world.states.filter(({ up }) => up).map(({ id, status }) => [id, status]);
-      const described = instruction.explain?.(Object.fromEntries(statuses)) ?? instruction.description;
+      const described = instruction.explain?.(this.statuses()) ?? instruction.description;
       const description = followedBy(described, note);
       world.outcome = {
         kind: 'overdue',
-        violation: new Overdue({ ...awaited, blames: instruction.blames }, description),
+        violation: new Overdue({ ...awaited, ...this.blameOf(instruction) }, description),
       };
     } else if (instruction.kind === 'assume') {
       world.outcome = { kind: 'unmet-assumption', because: sentenceOf(instruction.description) };
     }
     this.next();
+  }
+
+  /** The last status of each node that is up. */
+  private statuses() {
+    return Object.fromEntries(this.world.states.filter(({ up }) => up).map(({ id, status }) => [id, status]));
+  }
+
+  private blameOf({ blames, blamesPeers }: ScriptBlame) {
+    return { blames: typeof blames === 'function' ? blames(this.statuses()) : blames, blamesPeers };
   }
 
   private act(action: Exclude<ScriptAction, { kind: 'wait' }>): void {

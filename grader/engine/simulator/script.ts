@@ -2,7 +2,9 @@
  * A script: the schedule of a scenario, as a list of instructions. It names messages by link, type, predicate and nth,
  * and waits up to a bound in virtual time. `ScriptRunner` executes it.
  */
+
 import type { Json, NodeId } from '#contract';
+import type { Blame } from '../trace/awaited.ts';
 import type { Description } from '../trace/violation-data.ts';
 import type { MessageMatch } from './plan.ts';
 
@@ -68,13 +70,14 @@ export interface Leeway {
   readonly progress?: (() => (from: NodeId, to: NodeId, message: Json) => boolean) | undefined;
 }
 
-export interface Blame {
-  /** The nodes to blame, if the one that is watched may only be reacting to others. Default: that one. */
-  readonly blames?: readonly NodeId[];
+/** By default, the node that is watched is blamed. */
+export interface ScriptBlame extends Omit<Blame, 'blames'> {
+  /** The nodes to blame instead, or a function that picks them by the last status of each node that is up. */
+  readonly blames?: readonly NodeId[] | ((statuses: { readonly [node: NodeId]: Json }) => readonly NodeId[]);
 }
 
 /** Ways for an `expect` to say more when it fails. */
-export interface Diagnosis extends Blame {
+export interface Diagnosis extends ScriptBlame {
   /** A report follows the last request to this node, instead of the script's last action or match. */
   readonly sinceRequestTo?: NodeId;
   /** Gives a fuller description instead of the instruction's own, from the last status of each node that is up. */
@@ -86,7 +89,7 @@ export type Instruction =
   /** Must happen within `within` ms: otherwise the scenario's own rule is violated, as described. */
   | ({ readonly kind: 'expect'; readonly description: Description } & Waiting & Leeway & Diagnosis)
   /** Must not happen within `within` ms: otherwise that rule is violated, as described. */
-  | ({ readonly kind: 'never'; readonly description: Description } & Waiting & Blame)
+  | ({ readonly kind: 'never'; readonly description: Description } & Waiting & ScriptBlame)
   /** May happen within `within` ms: an alternative design may leave it out. */
   | ({ readonly kind: 'may' } & Waiting)
   /** If it does not happen, the scenario is `not established`. The description says what never happened. */

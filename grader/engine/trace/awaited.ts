@@ -14,14 +14,26 @@ export interface Absence {
   readonly to?: readonly NodeId[];
 }
 
+/**
+ * For a violation whose nodes may only be reacting to others, or waiting for them. Whatever it says, a node that runs
+ * none of the student's code is never blamed (`judge/runs/blame.ts`).
+ */
+export interface Blame {
+  /** The nodes to blame. Default: those that the violation is about. */
+  readonly blames?: readonly NodeId[] | undefined;
+  /**
+   * For a rule that cannot name the others. Also blames the nodes with which these have exchanged messages during a
+   * wait, or else the senders of the messages that have caused the cited facts.
+   */
+  readonly blamesPeers?: boolean | undefined;
+}
+
 /** A report reads it as "Waiting for NODES to MUST since SINCE". */
-export interface Awaited {
+export interface Awaited extends Blame {
   /** The nodes that are stuck. Empty if any node could end the wait. */
   readonly nodes: readonly NodeId[];
   /** Set if any one of `nodes` could end the wait. */
   readonly isAny?: boolean;
-  /** The nodes to blame, if those that are stuck may only be waiting for others. Default: `nodes`. */
-  readonly blames?: readonly NodeId[] | undefined;
   /** What they must do, in words: "answer the read r1". */
   readonly must: string;
   /** The same as data. */

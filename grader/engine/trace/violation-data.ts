@@ -23,7 +23,7 @@ export interface ExpectedValue<Value = unknown> {
 export interface ViolationData {
   /** The id of the rule. For an inherited rule, that is its own id. It is null for an exception. */
   readonly rule: string | null;
-  /** The nodes to blame. Empty if any node could have ended a wait. */
+  /** The nodes to blame, all of which run the student's code. Empty if it could be any of those. */
   readonly nodes: readonly NodeId[];
   /** The effects that decide the matter, in the order of the run. */
   readonly effects: readonly Ref[];
@@ -49,8 +49,10 @@ export interface ViolationData {
   };
 }
 
-/** A violation with what its kind adds. A report has only the `ViolationData`. */
+/** A violation with what only likely causes and pictures need. A report has only the `ViolationData`. */
 export interface DetailedViolation extends ViolationData {
+  /** The nodes that are stuck, or whose effects are wrong, no matter who plays them and who is to blame. */
+  readonly about: readonly NodeId[];
   /** Undefined if the violation was described by a plain sentence. */
   readonly kind: AnyViolationKind | undefined;
   /** Empty without a `kind`. `kind.detailsOf` returns them with their types. */
@@ -147,14 +149,14 @@ export const matchesPattern = (pattern: unknown, value: unknown): boolean =>
     Object.entries(pattern).every(([name, field]) => matchesPattern(field, value[name])));
 
 /**
- * Whether a node, key or id occurs in the violation: among its nodes, in its details, in the field that is wrong, or in
- * the pattern of what is absent. A picture that cannot show everything keeps what the violation involves.
+ * Whether a node, key or id occurs in the violation: among the nodes that it is about, in its details, in the field
+ * that is wrong, or in the pattern of what is absent. A picture that cannot show everything keeps what it involves.
  */
 export function involves(violation: DetailedViolation | undefined, name: string): boolean {
   if (violation === undefined) return false;
-  const { nodes, details, subject, absent } = violation;
+  const { about, details, subject, absent } = violation;
   const occursIn = (value: unknown): boolean =>
     value === name || (hasParts(value) && Object.values(value).some(occursIn));
   const wrongField = subject?.path.length ? [subject.path, subject.value, subject.expected] : [];
-  return occursIn([nodes, details, wrongField, absent?.pattern, absent?.to]);
+  return occursIn([about, details, wrongField, absent?.pattern, absent?.to]);
 }

@@ -4,7 +4,7 @@
  * sentence can be reworded or translated without changing anything else.
  */
 import type { NodeId } from '#contract';
-import type { Absence, Awaited } from './awaited.ts';
+import type { Absence, Awaited, Blame } from './awaited.ts';
 import type { ClientLines } from './client-lines.ts';
 import type { Cycle } from './cycle.ts';
 import type { Ref } from './events.ts';
@@ -30,7 +30,7 @@ export interface Subject {
   readonly expected?: ExpectedValue;
 }
 
-export interface Evidence {
+export interface Evidence extends Blame {
   /** One fact, or two that contradict each other, in the order of the run. A report marks them ① and ②. */
   readonly facts: readonly [Ref] | readonly [Ref, Ref];
   /** Default, unless something is `absent`: the last of `facts`, if that is an effect. */
@@ -39,7 +39,7 @@ export interface Evidence {
   readonly absent?: Absence | undefined;
   /** The first and the last handler in which it could have happened. Default: the handler of the last of `facts`. */
   readonly due?: readonly [from: Ref, to: Ref] | undefined;
-  /** The nodes to blame. Default: the node of the subject, or else that of the last of `facts`. */
+  /** The nodes that it is about. Default: the node of the subject, or else that of the last of `facts`. */
   readonly nodes?: readonly NodeId[] | undefined;
   /** Other effects that decide the matter, such as a lazy write before a vote. */
   readonly effects?: readonly Ref[] | undefined;
@@ -89,8 +89,8 @@ export class Overdue extends Violation {
     if (awaited.since === undefined || awaited.absent === undefined)
       throw new Error(wrongArguments('Overdue({ nodes, must, absent, since }'));
     const since = typeof awaited.since === 'number' ? awaited.since : 0;
-    const { until = since, absent, nodes, blames = nodes } = awaited;
-    super({ facts: [since, until], subject, absent, nodes: blames }, description);
+    const { until = since, absent, nodes, blames, blamesPeers } = awaited;
+    super({ facts: [since, until], subject, absent, nodes, blames, blamesPeers }, description);
     this.awaited = awaited;
   }
 }

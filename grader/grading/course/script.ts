@@ -6,7 +6,7 @@
  */
 import type { Json, NodeId } from '#contract';
 import type { MessageMatch } from '../../engine/simulator/plan.ts';
-import type { Blame, Diagnosis, Instruction, Leeway, Script, Watch } from '../../engine/simulator/script.ts';
+import type { Diagnosis, Instruction, Leeway, Script, ScriptBlame, Watch } from '../../engine/simulator/script.ts';
 import { type Description, matchesPattern } from '../../engine/trace/violation-data.ts';
 
 type Nodes = NodeId | readonly NodeId[];
@@ -69,7 +69,12 @@ export const expect = (
 ): Instruction => ({ kind: 'expect', what, within, description, ...options });
 
 /** If it happens in this time, that rule is violated. */
-export const never = (what: Watch, within: number, description: Description, options: Blame = {}): Instruction => ({
+export const never = (
+  what: Watch,
+  within: number,
+  description: Description,
+  options: ScriptBlame = {},
+): Instruction => ({
   kind: 'never',
   what,
   within,

@@ -45,6 +45,15 @@ const about = (subject: Partial<NonNullable<ViolationData['subject']>>, nodes = 
   },
 });
 
+const waitingFor = (...nodes: string[]): Partial<Counterexample> => ({
+  violation: { rule: 'a-rule', nodes, effects: [], absent: { kind: 'output', due: { from: 0, to: 1 } } },
+});
+
+test("a wait may blame the student's node, or any node", () => {
+  expect(untruthsIn({ ...sound, ...waitingFor('a') })).toEqual([]);
+  expect(untruthsIn({ ...sound, ...waitingFor() })).toEqual([]);
+});
+
 test.each<[ExpectedValue<Json>, Json, Json]>([
   [{ is: [1] }, [1], [2]],
   [{ is: null }, null, 0],
@@ -64,6 +73,8 @@ test.each<[string, Partial<Counterexample>]>([
   ['is about nothing', { violation: { rule: 'a-rule', nodes: ['a'], effects: [] } }],
   ['there is no such field', about({})],
   ['blames b, which the test plays', about({ value: 1 }, ['b'])],
+  ['blames b, which the test plays', waitingFor('a', 'b')],
+  ['blames c, which is not a node of its run', waitingFor('c')],
   ['and yet it arrives', { events: [asks('dropped'), answers] }],
   ['have not reached it', { events: [asks('dropped'), { ...answers, cause: { kind: 'request', request: null } }] }],
   [

@@ -35,17 +35,19 @@ const sentencesOf = ({ rule, because, wait, diagnosis, cause }: Counterexample):
   [rule, because, wait?.duty, wait?.instead, diagnosis, cause].filter((it) => typeof it === 'string');
 
 /** A violation says what it is about, and the run bears that out. */
-export function unsoundData({ violation, played = [] }: Counterexample): string[] {
+export function unsoundData({ violation, nodes: all, played = [] }: Counterexample): string[] {
   if (!violation?.rule) return [];
   const { rule, nodes, subject, absent } = violation;
   const problem = (text: string) => [`its violation of ${rule} ${text}`];
   if (subject === undefined && absent === undefined)
     return problem('is about nothing in its run. Give it a `subject` that the run has, or say what is `absent`');
+  for (const node of nodes) {
+    if (played.includes(node)) return problem(`blames ${node}, which the test plays`);
+    if (!all.includes(node)) return problem(`blames ${node}, which is not a node of its run`);
+  }
   if (subject === undefined) return [];
   const { kind, ref, path, value, expected } = subject;
   const field = `${[kind, ...path].join('.')} in #${eventOf(ref)}`;
-  const blamed = nodes.find((node) => played.includes(node));
-  if (blamed !== undefined) return problem(`blames ${blamed}, which the test plays`);
   if (value === undefined && expected === undefined) return problem(`names ${field}, but there is no such field`);
   if (expected !== undefined && isAsExpected(value, expected)) return problem(`names ${field}, which is as expected`);
   return [];

@@ -50,7 +50,7 @@ const numbersIn = (value: unknown): number[] =>
   );
 
 /**
- * The numbers in the violation, the last one of each agent that it blames, the first with which each value was
+ * The numbers in the violation, the last one of each agent that it is about, the first with which each value was
  * chosen, and then the latest ones.
  */
 function numbersToShow(agents: readonly Agent[], chosen: readonly Proposal[], violation?: DetailedViolation): number[] {
@@ -58,8 +58,8 @@ function numbersToShow(agents: readonly Agent[], chosen: readonly Proposal[], vi
   const firsts = new Map([...chosen].sort((a, b) => b.n - a.n).map(({ n, value }) => [value, n]));
   const latest = [...new Set(used)].sort((a, b) => b - a);
   const named = numbersIn([violation?.details, violation?.absent?.pattern]).filter((n) => latest.includes(n));
-  const ofBlamed = agents.flatMap((it) => (violation?.nodes.includes(it.node) ? numbersSentBy(it).slice(-1) : []));
-  const byImportance = new Set([...named, ...ofBlamed, ...firsts.values(), ...latest]);
+  const ofAgents = agents.flatMap((it) => (violation?.about.includes(it.node) ? numbersSentBy(it).slice(-1) : []));
+  const byImportance = new Set([...named, ...ofAgents, ...firsts.values(), ...latest]);
   return [...byImportance].slice(0, COLUMNS_MAX).sort((a, b) => a - b);
 }
 

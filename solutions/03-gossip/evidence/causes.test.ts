@@ -33,7 +33,7 @@ function runWith(restart: 'never' | 'before' | 'after'): Run {
     handler(7, 'n1', { kind: 'deliver', from: 'n2', message, sent: refOf(5, 1) }),
   ];
   const parts = {
-    violation: { nodes: ['n1'], details: { key: 'x' } },
+    violation: { about: ['n1'], details: { key: 'x' } },
     events,
     plans: ['n1', 'n2'].map((id) => ({ id, role: 'site' })),
     cited: [3],

@@ -200,6 +200,10 @@ const watch = byKind<Watch>('something to wait for, such as an output', {
   status: { node, where: func, fields },
 });
 
+const blame = {
+  blames: optional(either('a list of nodes or a function', (value) => (typeof value === 'function' ? func : nodeIds))),
+  blamesPeers: optional(flag),
+};
 const waiting = { what: watch, within: ms };
 const description = satisfying('a sentence, or a described violation', isDescription);
 
@@ -226,9 +230,9 @@ const instruction = byKind<Instruction>('an instruction', {
     progress: optional(func),
     sinceRequestTo: optional(node),
     explain: optional(func),
-    blames: optional(nodeIds),
+    ...blame,
   },
-  never: { ...waiting, description, blames: optional(nodeIds) },
+  never: { ...waiting, description, ...blame },
   may: waiting,
   assume: { ...waiting, description },
 });

@@ -15,7 +15,7 @@ type Due = NonNullable<ViolationData['absent']>['due'];
 
 /**
  * `due`: for a wait, its first and last event. The result has no `subject` if the run has no such effect, which `check`
- * reports to the lab's author.
+ * reports to the lab's author. Its `nodes` are those that the violation is about, from which `blamedNodes` starts.
  */
 export function locateViolation(
   rule: string,
@@ -28,12 +28,12 @@ export function locateViolation(
   const wanted = evidence.subject ?? (absent === undefined ? wholeEffect(last, events) : undefined);
   const subject = wanted && locateSubject(wanted, wanted.in ?? last, events);
   const lastEvent = events.find(({ n }) => n === eventOf(last));
-  const blamed: NodeId | undefined = subject?.node ?? (lastEvent && 'node' in lastEvent ? lastEvent.node : undefined);
+  const node: NodeId | undefined = subject?.node ?? (lastEvent && 'node' in lastEvent ? lastEvent.node : undefined);
   const refs = [...facts, ...(evidence.effects ?? []), ...(subject ? [subject.ref] : [])];
   const [from, to] = evidence.due ?? [last, last];
   return asJson({
     rule,
-    nodes: evidence.nodes ?? (blamed === undefined ? [] : [blamed]),
+    nodes: evidence.nodes ?? (node === undefined ? [] : [node]),
     effects: [...new Set(refs)].filter((ref) => effectAt(ref, events) !== undefined).sort((a, b) => a - b),
     subject,
     absent: absent && { ...absent, due: due ?? { from: eventOf(from), to: eventOf(to) } },

@@ -97,7 +97,7 @@ export class Game {
     const listed = this.stepper.moves(walk).sort((a, b) => placeOf(a) - placeOf(b));
     const moveOf = ({ at }: TraceEvent) => Math.max(0, Math.floor(at / STEP_DURATION) - this.start.steps.length);
     const last = made === 0 ? undefined : events.find((it) => moveOf(it) === made);
-    const picture = state.picture(this.lab.picture, picturedFailureOf(replayed));
+    const picture = state.picture(this.lab.picture, picturedFailureOf(this.test, replayed, this.lab.manifest));
     const marks = marksIn(this.world, events);
     return {
       moves: moves.slice(0, made),
