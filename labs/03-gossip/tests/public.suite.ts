@@ -83,6 +83,9 @@ const gentleMail = gossip.partA.storm({
 
 // ── B. Anti-entropy ─────────────────────────────────────────────────────────────────────────────────────────────────
 
+/** One site sends an entry and the other stores it, so either can be at fault. */
+const bothSites = { blames: ['n2', 'n10'] };
+
 /** n2 has x, n10 has y, and n2 starts the exchange. */
 const direction = (exchange: gossip.Exchange) =>
   gossip.partB.scenario({
@@ -98,18 +101,20 @@ const direction = (exchange: gossip.Exchange) =>
       gossip.storesItsOwn('n2', 'v1'),
       gossip.askToCycle('n2', 1),
       exchange === 'pull'
-        ? never(gossip.stores('n10', 'v1'), 100, 'n2 pulled, but its entry for x travelled to n10.')
+        ? never(gossip.stores('n10', 'v1'), 100, 'n2 pulled, but its entry for x travelled to n10.', bothSites)
         : expect(
             gossip.stores('n10', 'v1'),
             100,
             `n2 was asked to start an exchange (${exchange}), but n10 did not store n2's entry for x.`,
+            bothSites,
           ),
       exchange === 'push'
-        ? never(gossip.stores('n2', 'v2'), 100, 'n2 pushed, but the entry for y travelled from n10 to n2.')
+        ? never(gossip.stores('n2', 'v2'), 100, 'n2 pushed, but the entry for y travelled from n10 to n2.', bothSites)
         : expect(
             gossip.stores('n2', 'v2'),
             100,
             `n2 was asked to start an exchange (${exchange}), but it did not store n10's entry for y.`,
+            bothSites,
           ),
     ],
   });

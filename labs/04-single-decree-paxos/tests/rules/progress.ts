@@ -97,7 +97,13 @@ function nothingLearned(state: Progress): Overdue | undefined {
   if (chosen === null || learners.length === 0) return nothingChosen(state);
   const because = `${showName(chosen.value)} was chosen, but ${learners.join(', ')} never learned it.`;
   return new Overdue(
-    { nodes: learners, must: 'learn the chosen value', absent: learningOf(chosen.value), since: chosen.ref },
+    {
+      nodes: learners,
+      blamesPeers: true,
+      must: 'learn the chosen value',
+      absent: learningOf(chosen.value),
+      since: chosen.ref,
+    },
     because,
   );
 }

@@ -77,7 +77,13 @@ const repairing = (rule: Rule, reports: 'slow' | 'stuck') =>
         const { index } = owed;
         const ms = Math.round(owed.ms + (at - owed.by) / 1000);
         return new Overdue(
-          { nodes: [behind], must: `commit index ${index}`, absent: { kind: 'status' }, since: owed.ref },
+          {
+            nodes: [behind],
+            blames: [owed.leader, behind],
+            must: `commit index ${index}`,
+            absent: { kind: 'status' },
+            since: owed.ref,
+          },
           (isSlow ? repairSlow : repairStuck)({ node: behind, index, commitIndex: status.commitIndex, ms }),
         );
       },

@@ -36,11 +36,19 @@ export class Progress {
 const intervalOf = (context: PropertyContext<ReplicationTypes>): number =>
   1000 * Math.max(...context.nodes.filter(isJudged).map((node) => optionsAt(context, node).heartbeatInterval));
 
+/** A message with which a leader and a follower get further through a backlog. */
+interface Advance {
+  readonly leader: NodeId;
+  readonly follower: NodeId;
+  readonly at: number;
+  readonly ref: Ref;
+}
+
 /** Watches, from some time on, whether a leader works through old entries. Times are in µs. */
 export class Backlog {
   /** The terms of the messages that it has seen. */
   readonly terms = new Set<number>();
-  private latest: { readonly follower: NodeId; readonly at: number; readonly ref: Ref } | undefined;
+  private latest: Advance | undefined;
   private readonly leaders = new Set<NodeId>();
   private readonly progress = new Progress();
   private readonly appendedAt = new Map<number, number>();
@@ -77,7 +85,8 @@ export class Backlog {
     const appendedAt = this.appendedAt.get(this.progress.matchOf(node) + 1) ?? 0;
     const follower = this.progress.add(node, to, message);
     const isNewEntry = follower === node && at - appendedAt <= this.age;
-    if (follower !== undefined && !isNewEntry) this.latest = { follower, at, ref };
+    if (follower !== undefined && !isNewEntry)
+      this.latest = { leader: follower === node ? to : node, follower, at, ref };
   }
 }
 
@@ -91,9 +100,9 @@ class Ending extends Backlog {
     this.until = 1000 * context.until;
   }
 
-  /** A follower for which a stable leader is still working through a backlog. */
-  get catchingUp(): NodeId | undefined {
-    return this.terms.size === 1 ? this.progressBefore(this.until)?.follower : undefined;
+  /** The latest advance, if a stable leader is still working through a backlog. */
+  get catchingUp(): Advance | undefined {
+    return this.terms.size === 1 ? this.progressBefore(this.until) : undefined;
   }
 }
 
@@ -124,9 +133,10 @@ export const backlogCleared = property<Watched>({
   on: followEnding,
   missing({ ending: { catchingUp } }) {
     if (catchingUp === undefined) return undefined;
+    const { leader, follower } = catchingUp;
     return new Overdue(
-      { nodes: [catchingUp], must: 'catch up', absent: acknowledgement, since: 'last-fault' },
-      stillCatchingUp({ node: catchingUp }),
+      { nodes: [follower], blames: [leader, follower], must: 'catch up', absent: acknowledgement, since: 'last-fault' },
+      stillCatchingUp({ node: follower }),
     );
   },
 });

@@ -5,7 +5,7 @@
  * Scripts often `reboot` a voter before an election. A server that has just booted knows of no leader, so it grants its
  * vote in every design.
  */
-import { type Instruction, type NodeId, type Script, script, typed, type Watch } from '#course';
+import { type Instruction, type Json, type NodeId, type Script, script, typed, type Watch } from '#course';
 import * as raft from '#lab/shared/raft';
 import type { ReplicationTypes } from '../protocol.ts';
 import { timesOutDespiteLeader } from '../rules/answering.ts';
@@ -106,12 +106,21 @@ export const applies = (node: NodeId, { client, seq }: raft.ClientRequest): Watc
 export const replies = (node: NodeId, { client, seq }: raft.ClientRequest, result?: string): Watch =>
   output(node, { type: 'reply', client, seq, ...(result !== undefined && { result }) });
 
+/** For the `blames` of an `expect` that a server can meet only with the help of its leader. */
+export const withItsLeader =
+  (node: NodeId) =>
+  (statuses: { readonly [node: NodeId]: Json }): NodeId[] => {
+    const leads = (id: NodeId) => (statuses[id] as ReplicationTypes['status'] | null)?.role === 'leader';
+    return [...Object.keys(statuses).filter((id) => id !== node && leads(id)), node];
+  };
+
 /**
  * The options of an `expect` for something that `node` can do only once entries are replicated. It may have done so
  * already, and has more time as long as replication to or from it makes progress.
  */
 export const afterReplication = (node: NodeId): Parameters<typeof expect>[3] => ({
   mayBeEarly: true,
+  blames: withItsLeader(node),
   progress() {
     const progress = new Progress();
     return (from, to, message) =>

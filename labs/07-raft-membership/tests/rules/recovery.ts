@@ -130,6 +130,7 @@ export const recovers = (rule: Rule) =>
       return new Overdue(
         {
           nodes: [node],
+          blamesPeers: true,
           must: `commit index ${needed}`,
           absent: { kind: 'status' },
           since: commits.after(commitIndex),

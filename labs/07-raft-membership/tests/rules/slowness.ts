@@ -49,9 +49,16 @@ function reporting(reports: 'slow' | 'stuck', deadline: AnyProperty): AnyPropert
     const latest = state.backlog.progressBefore(fact.at);
     if (latest === undefined || latest.ref < found.first) return reports === 'stuck' ? found : state;
     if (reports === 'stuck') return state;
-    const because = `${found.because} ${latest.follower} makes steady progress, but is still catching up.`;
+    const { leader, follower } = latest;
+    const because = `${found.because} ${follower} makes steady progress, but is still catching up.`;
     return new Overdue(
-      { nodes: [latest.follower], must: 'catch up', absent: raft.acknowledgement, since: found.first },
+      {
+        nodes: [follower],
+        blames: [leader, follower],
+        must: 'catch up',
+        absent: raft.acknowledgement,
+        since: found.first,
+      },
       because,
     );
   }

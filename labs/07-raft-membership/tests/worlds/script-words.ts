@@ -119,7 +119,9 @@ export function expectConfiguration(request: raft.Change, within: number): Instr
 }
 
 export const expectLeader = (node: NodeId, within = CHANGE): Instruction =>
-  expect(raft.becomes(node, 'leader'), within, doesNotLead({ node, within, hasTolerance: within === CHANGE }));
+  expect(raft.becomes(node, 'leader'), within, doesNotLead({ node, within, hasTolerance: within === CHANGE }), {
+    blames: raft.withItsLeader(node),
+  });
 
 /**
  * A leader asked to leave may hand over instead, so from `at` ms the operator repeatedly asks the other servers too.

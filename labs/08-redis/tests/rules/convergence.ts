@@ -10,6 +10,7 @@ export type Statuses = ReadonlyMap<NodeId, Status | null>;
 /** Becomes an `Overdue`. Worlds ask after every change of a status, and know nothing about events. */
 export interface Lack extends Missed {
   readonly nodes: readonly NodeId[];
+  readonly blames?: readonly NodeId[];
   /** The wait began when this node crashed or last changed its status. Default: with the last fault. */
   readonly after?: NodeId;
 }
@@ -57,6 +58,7 @@ export function replicaBehind(statuses: Statuses): Lack | undefined {
         description:
           `${node} is at ${showPosition(status)}, but its master ${status.master} ` + `is at ${showPosition(master)}.`,
         nodes: [node],
+        blames: [node, status.master ?? node],
         must: `catch up with ${status.master}`,
         absent: statusWith({ replId: master.replId, offset: master.offset }),
         after: node,
@@ -69,6 +71,7 @@ export function masterMissing(statuses: Statuses): Lack | undefined {
   const [first, ...others] = having(statuses, 'configEpoch');
   if (first === undefined) return undefined;
   const [sentinel, { master }] = first;
+  const sentinels = [sentinel, ...others.map(([other]) => other)];
   for (const [other, status] of others)
     if (status.master !== master)
       return {
@@ -80,7 +83,7 @@ export function masterMissing(statuses: Statuses): Lack | undefined {
   if (!statuses.has(master))
     return {
       description: namesDeadMaster({ master }),
-      nodes: [sentinel, ...others.map(([other]) => other)],
+      nodes: sentinels,
       must: `replace ${master}`,
       absent: statusWith(),
       after: master,
@@ -90,6 +93,8 @@ export function masterMissing(statuses: Statuses): Lack | undefined {
       return {
         description: hasUncorrectedRole({ node, follows: status.master, master }),
         nodes: [node],
+        // A server changes its role only when a sentinel tells it to.
+        blames: [...sentinels, node],
         must: node === master ? 'become the master' : `follow ${master}`,
         absent: statusWith({ master: node === master ? null : master }),
       };

@@ -38,9 +38,9 @@ const awaiting =
   (ending: Ending) => {
     const lack = lackOf(ending);
     if (lack === undefined) return undefined;
-    const { description, nodes, must, absent, after = '' } = lack;
+    const { description, nodes, blames, must, absent, after = '' } = lack;
     const since = sinceOf?.(ending) ?? ending.changes.get(after) ?? 'last-fault';
-    return new Overdue({ nodes, must, absent, since }, description);
+    return new Overdue({ nodes, blames, must, absent, since }, description);
   };
 
 /** Adds to a rule's text its class, and the source and the lecture of its topic. */

@@ -149,8 +149,11 @@ function judgeReplica(chunk: Chunk, node: NodeId, ref: Ref): Violation | undefin
   // If the acknowledgement shows it, the primary may be to blame instead, and that is one of the members.
   const others =
     lost.ref === ref ? (chunk.members[lost.version] ?? []).filter((it) => it !== node && own(chunk.replicas, it)) : [];
+  const nodes = [node, ...others];
+  // The master may have put a stale replica into a later version.
+  const blames = lost.version < newest ? [...nodes, 'm'] : nodes;
   return new Violation(
-    { facts: [lost.ref, ref], subject, nodes: [node, ...others] },
+    { facts: [lost.ref, ref], subject, nodes, blames },
     lacksRecord({ ...lackOf(node, replica, lost), version: Math.max(newest, lost.version) }),
   );
 }
@@ -198,7 +201,7 @@ export const noStaleReplica = property<Chunk>({
   goal: 'the master hands out replicas after one that had an acknowledged record was replaced',
   exercised: ({ isExercised }) => isExercised,
   ...tracking({
-    send(chunk, { message, ref }) {
+    send(chunk, { node: master, message, ref }) {
       if (message.type !== 'locations') return chunk;
       const isReplaced = (node: NodeId) => !message.replicas.includes(node);
       chunk.isExercised ||= chunk.acknowledged.some(({ version }) => chunk.members[version]?.some(isReplaced));
@@ -211,7 +214,11 @@ export const noStaleReplica = property<Chunk>({
           path: ['replicas', message.replicas.indexOf(node)],
           expected: { isNot: node },
         } as const;
-        return new Violation({ facts: [lost.ref, ref], subject }, handsOutStale(lackOf(node, replica, lost)));
+        // The replica may have confirmed a record or a version that it does not have.
+        return new Violation(
+          { facts: [lost.ref, ref], subject, blames: [master, node] },
+          handsOutStale(lackOf(node, replica, lost)),
+        );
       }
       return chunk;
     },
@@ -379,7 +386,7 @@ export const readsComplete = property<Reads>({
       }
       const wrong = (kind: ViolationKind<WrongRead>, id: string, field: Omit<Subject, 'kind'>, first = ref) =>
         new Violation(
-          { facts: [first, ref], subject: { kind: 'output', ...field } },
+          { facts: [first, ref], subject: { kind: 'output', ...field }, blamesPeers: true },
           kind({ node, read: value.id, id }),
         );
       const seen = new Set<string>();
@@ -422,6 +429,7 @@ export const clientsAnswered = property<{ node: NodeId; id: string; type: string
     return new Overdue(
       {
         nodes: [node],
+        blamesPeers: true,
         must: `answer the ${type} ${showValue(id)}`,
         absent: { kind: 'output', pattern: { type: type === 'read' ? 'records' : 'appended', id } },
         since: ref,

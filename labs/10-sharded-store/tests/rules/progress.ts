@@ -121,7 +121,13 @@ export const answered = property<Calls>({
     const [client, { request, ref }] = oldest;
     const { id } = request;
     return new Overdue(
-      { nodes: [client], must: `answer ${id}`, absent: { kind: 'output', pattern: { id } }, since: ref },
+      {
+        nodes: [client],
+        blamesPeers: true,
+        must: `answer ${id}`,
+        absent: { kind: 'output', pattern: { id } },
+        since: ref,
+      },
       neverAnswers({ client, request, first: id, obstacles: obstaclesTo(request, statuses) }),
     );
   },
@@ -154,7 +160,7 @@ export const succeedsAlone = property<Calls>({
     }
     const absent = { kind: 'output', pattern: successOf(request) } as const;
     return new Overdue(
-      { nodes: [fact.node], must: `complete ${request.id}`, absent, since: ref, until: fact.ref },
+      { nodes: [fact.node], blamesPeers: true, must: `complete ${request.id}`, absent, since: ref, until: fact.ref },
       description,
     );
   }),
@@ -177,7 +183,7 @@ export const noNeedlessAborts = property<Calls>({
   ...calls(({ request, ref }, fact) => {
     if (isSuccess(fact.value)) return undefined;
     const subject = { kind: 'output', path: ['type'], expected: { is: 'committed' } } as const;
-    return new Violation({ facts: [ref, fact.ref], subject }, abortsNeedlessly({ id: request.id }));
+    return new Violation({ facts: [ref, fact.ref], subject, blamesPeers: true }, abortsNeedlessly({ id: request.id }));
   }),
   ...someSuccess,
 });

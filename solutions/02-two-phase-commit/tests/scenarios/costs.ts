@@ -134,6 +134,7 @@ const fallsSilent = scenario({
       40 * delay,
       `p1 has committed t1 and nothing was lost in the last 40Δ (${40 * delay} ms), but some process still sends ` +
         'messages about it.',
+      { blames: ['c', 'p1'] }, // c repeats its decision until p1 acknowledges it
     ),
   ],
 });
