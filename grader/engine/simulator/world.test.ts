@@ -664,6 +664,22 @@ describe('a script', () => {
     };
     expect(play({ plan: { requests }, script: [step] }, live()).world.outcome?.kind).toBe(outcome);
   });
+  test.each([
+    ['expect', 'output'],
+    ['never', 'delivered'],
+  ] as const)('a failed %s picks whom to blame among the nodes that are up', (kind, watched) => {
+    const what = { kind: watched, match: {} };
+    const step = {
+      kind,
+      what,
+      within: 10,
+      description: 'Wrong.',
+      blames: Object.keys,
+      blamesPeers: true,
+    } as Instruction;
+    const { world } = play({ plan: {}, script: [{ kind: 'crash', node: 'p3' }, ask('p1', 'send p2 x'), step] }, live());
+    expect(world.outcome).toMatchObject({ violation: { evidence: { blames: ['p1', 'p2'], blamesPeers: true } } });
+  });
   test('never: a violation when the fact happens', () => {
     const { world } = play(
       {
