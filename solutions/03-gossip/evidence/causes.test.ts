@@ -33,7 +33,8 @@ function runWith(restart: 'never' | 'before' | 'after'): Run {
     handler(7, 'n1', { kind: 'deliver', from: 'n2', message, sent: refOf(5, 1) }),
   ];
   const parts = {
-    violation: { about: ['n1'], details: { key: 'x' } },
+    violation: { details: { key: 'x' } },
+    wait: { nodes: ['n1'] },
     events,
     plans: ['n1', 'n2'].map((id) => ({ id, role: 'site' })),
     cited: [3],
