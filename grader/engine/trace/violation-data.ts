@@ -52,7 +52,7 @@ export interface ViolationData {
 /** A violation with what only likely causes and pictures need. A report has only the `ViolationData`. */
 export interface DetailedViolation extends ViolationData {
   /** The nodes that are stuck, or whose effects are wrong, no matter who plays them and who is to blame. */
-  readonly about: readonly NodeId[];
+  readonly concerns: readonly NodeId[];
   /** Undefined if the violation was described by a plain sentence. */
   readonly kind: AnyViolationKind | undefined;
   /** Empty without a `kind`. `kind.detailsOf` returns them with their types. */
@@ -154,9 +154,9 @@ export const matchesPattern = (pattern: unknown, value: unknown): boolean =>
  */
 export function involves(violation: DetailedViolation | undefined, name: string): boolean {
   if (violation === undefined) return false;
-  const { about, details, subject, absent } = violation;
+  const { concerns, details, subject, absent } = violation;
   const occursIn = (value: unknown): boolean =>
     value === name || (hasParts(value) && Object.values(value).some(occursIn));
   const wrongField = subject?.path.length ? [subject.path, subject.value, subject.expected] : [];
-  return occursIn([about, details, wrongField, absent?.pattern, absent?.to]);
+  return occursIn([concerns, details, wrongField, absent?.pattern, absent?.to]);
 }

@@ -58,7 +58,7 @@ function numbersToShow(agents: readonly Agent[], chosen: readonly Proposal[], vi
   const firsts = new Map([...chosen].sort((a, b) => b.n - a.n).map(({ n, value }) => [value, n]));
   const latest = [...new Set(used)].sort((a, b) => b - a);
   const named = numbersIn([violation?.details, violation?.absent?.pattern]).filter((n) => latest.includes(n));
-  const ofAgents = agents.flatMap((it) => (violation?.about.includes(it.node) ? numbersSentBy(it).slice(-1) : []));
+  const ofAgents = agents.flatMap((it) => (violation?.concerns.includes(it.node) ? numbersSentBy(it).slice(-1) : []));
   const byImportance = new Set([...named, ...ofAgents, ...firsts.values(), ...latest]);
   return [...byImportance].slice(0, COLUMNS_MAX).sort((a, b) => a - b);
 }

@@ -19,7 +19,7 @@ function pictureOf(...servers: { first?: number; entries: Json[]; snapshot?: Jso
 const entries = (count: number, term: number) => Array<Json>(count).fill({ term, command: { type: 'noop' } });
 
 const failureWith = (details: DetailedViolation['details']) => ({
-  violation: { rule: 'a-rule', nodes: [], about: [], effects: [], kind: undefined, details },
+  violation: { rule: 'a-rule', nodes: [], concerns: [], effects: [], kind: undefined, details },
   because: 'A violation.',
 });
 

@@ -24,7 +24,7 @@ function runOf(described: object, waitsFor: string, calls: readonly object[], la
   const events = [{ at: calls.length * 1e6, ...lastEvent }];
   const handlersOf = (node: string) => handlers.filter((it) => it.node === node);
   return {
-    violation: { about: [waitsFor], details: {}, ...described },
+    violation: { concerns: [waitsFor], details: {}, ...described },
     handlers,
     nodes,
     events,

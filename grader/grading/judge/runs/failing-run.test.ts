@@ -18,7 +18,7 @@ built.deliver(3, 'a'); // #6
 built.handler('a', { kind: 'timer', name: 'retry' }, [], { cut: { lost: 1 } }); // #7
 
 const run = failingRunOf({
-  violation: { rule: 'a-rule', nodes: [], about: [], effects: [], kind: undefined, details: {} },
+  violation: { rule: 'a-rule', nodes: [], concerns: [], effects: [], kind: undefined, details: {} },
   events: built.events,
   plans: ['a', 'b'].map((id) => ({ id, role: 'peer' })),
   cited: [2, 6],

@@ -70,7 +70,7 @@ test('what is absent was due in the cited handler, or throughout a wait', () => 
 test('a violation involves only the nodes it is about, its details, the wrong field and the absent pattern', () => {
   const subject = { kind: 'send', matching: { term: 2 }, path: ['log'] } as const;
   const data = locate({ facts: [handler], subject, absent: { kind: 'output', pattern: { id: 'q1' } } });
-  const violation = { ...data, nodes: ['b'], about: data.nodes, kind: undefined, details: { keys: ['k'] } };
+  const violation = { ...data, nodes: ['b'], concerns: data.nodes, kind: undefined, details: { keys: ['k'] } };
   const names = ['a', 'k', 'x', 'q1', 'b', 'vote', 'q'];
   expect(names.filter((name) => involves(violation, name))).toEqual(['a', 'k', 'x', 'q1']);
   expect(involves(undefined, 'a')).toBe(false);

@@ -18,7 +18,7 @@ import type { CommandOf, Position, Reply } from '../../messages.ts';
 import type { ServerTypes } from '../protocol.ts';
 import { list, showRole, valueIn } from './common.ts';
 import { hadTime, type Late, wrongData, wrongOutput } from './evidence.ts';
-import type { RuleId } from './statements.ts';
+import type { RuleId } from './ids.ts';
 
 /** One unbroken stretch as a master. */
 class Reign {

@@ -16,7 +16,7 @@ import { majorityOf, slotOf } from '../worlds/nodes.ts';
 import { showReply } from './commands.ts';
 import { nameOf, only, onlyFrom } from './common.ts';
 import { hadTime, type Late, unsent, wrongOutput, wrongSend, wrongStatus } from './evidence.ts';
-import type { RuleId } from './statements.ts';
+import type { RuleId } from './ids.ts';
 
 /** The master of each shard: the member that owns a slot with the highest epoch. */
 export function mastersOf(shards: ClusterOptions['shards'], slots: readonly Owner[]): NodeId[] {

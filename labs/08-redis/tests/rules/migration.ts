@@ -17,7 +17,7 @@ import { showReply } from './commands.ts';
 import { valueIn } from './common.ts';
 import { wrongData, wrongOutput, wrongSend } from './evidence.ts';
 import { mastersOf } from './failure-detection.ts';
-import type { RuleId } from './statements.ts';
+import type { RuleId } from './ids.ts';
 
 /** Something that a shard's master has added to its history. */
 interface Added extends Moment {

@@ -5,12 +5,13 @@ import type { RedisTypes } from '../protocol.ts';
 import { slotOf } from '../worlds/nodes.ts';
 import { CommandMonitor } from './commands.ts';
 import { FailureMonitor } from './failure-detection.ts';
+import type { RuleId } from './ids.ts';
 import { MoveMonitor, Moves } from './migration.ts';
 import { Histories, ReplicationMonitor } from './replication.ts';
 import { SentinelMonitor } from './sentinel.ts';
 import { Epochs } from './sentinel-knowledge.ts';
 import { SlotMonitor, Tables } from './slots.ts';
-import { type Ending, type RuleId, statements } from './statements.ts';
+import { type Ending, statements } from './statements.ts';
 
 class RedisMonitor extends PerNode<RedisTypes, RuleId> implements Ending {
   private readonly shared = {

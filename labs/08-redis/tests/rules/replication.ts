@@ -14,7 +14,7 @@ import type { MessageOf, Position, ServerStatus } from '../../messages.ts';
 import type { ServerTypes } from '../protocol.ts';
 import { isAt, showPosition, showRole } from './common.ts';
 import { fallsSilent, unsent, wrongData, wrongSend, wrongStatus } from './evidence.ts';
-import type { RuleId } from './statements.ts';
+import type { RuleId } from './ids.ts';
 
 type Data = ServerStatus['data'];
 type Send = MonitoredHandler<ServerTypes>['sends'][number];

@@ -3,7 +3,7 @@ import { type Moment, type MonitoredHandler, type NodeId, NodeMonitor, ROUNDING,
 import type { MessageOf } from '../../messages.ts';
 import type { SentinelTypes } from '../protocol.ts';
 import { majorityOf } from '../worlds/nodes.ts';
-import type { RuleId } from './statements.ts';
+import type { RuleId } from './ids.ts';
 
 export type Configuration = Pick<MessageOf<'hello'>, 'master' | 'configEpoch'>;
 

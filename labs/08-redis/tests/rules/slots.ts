@@ -20,7 +20,7 @@ import { majorityOf } from '../worlds/nodes.ts';
 import { list, nameOf, showRole } from './common.ts';
 import { fallsSilent, hadTime, type Late, unsent, votesTwice, wrongSend, wrongStatus } from './evidence.ts';
 import { mastersOf } from './failure-detection.ts';
-import type { RuleId } from './statements.ts';
+import type { RuleId } from './ids.ts';
 
 export class Tables {
   readonly votes = new Votes();

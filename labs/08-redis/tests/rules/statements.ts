@@ -7,6 +7,7 @@ import * as commands from './commands.ts';
 import * as end from './convergence.ts';
 import { fallsSilent, votesTwice } from './evidence.ts';
 import * as detection from './failure-detection.ts';
+import type { RuleId } from './ids.ts';
 import * as migration from './migration.ts';
 import * as replication from './replication.ts';
 import * as sentinel from './sentinel.ts';
@@ -543,7 +544,4 @@ export const statements = {
       ),
     }),
   },
-} satisfies Record<string, Record<string, MonitoredRule<Ending>>>;
-
-type Statements = typeof statements;
-export type RuleId = { [Part in keyof Statements]: keyof Statements[Part] }[keyof Statements];
+} satisfies Record<string, { [id in RuleId]?: MonitoredRule<Ending> }>;
