@@ -81,7 +81,7 @@ test('the code in the reference compiles and runs in a new lab', { timeout: 600_
     new Map([
       ...passages,
       [`${tests}/public.suite.ts`, `${suite}export { properties, protocol, world };`],
-      [`${tests}/index.ts`, "export * from '../public.suite.ts';"],
+      [`${tests}/index.ts`, "export * from './public.suite.ts';"],
       [`${tests}/picture.ts`, picture],
       ['solutions/20-name/tests/index.ts', hidden],
     ]),

@@ -51,16 +51,16 @@ export function played<Output>(
     };
   };
   type State = ReturnType<typeof start>;
-  const step = (state: State) => ({ state, requests: state.requests.splice(0) });
+  const reaction = (state: State) => ({ state, requests: state.requests.splice(0) });
   return {
-    init: () => ({ ...step(start()), wake: schedule.map(({ at }, i) => ({ after: at, key: String(i) })) }),
+    init: () => ({ ...reaction(start()), wake: schedule.map(({ at }, i) => ({ after: at, key: String(i) })) }),
     onTime(state: State, key) {
       state.move(key);
-      return step(state);
+      return reaction(state);
     },
     onOutput(state: State, node, output) {
       state.react(node, output);
-      return step(state);
+      return reaction(state);
     },
   };
 }

@@ -70,8 +70,8 @@ export interface RequestButton {
 }
 
 /**
- * A small world, and an invariant to violate in it. The page gets the state graph of a program in this world, never
- * its code. The search must be exhaustive, so bound it with `prunes`. Each of the player's moves is one step of that
+ * A small world, and an invariant to violate in it. The page gets the state graph of a program in this world, never its
+ * code. The search must be exhaustive, so bound it with `prunes`. Each of the player's moves is one transition of that
  * search: see `engine/model-checker/paths/stepper.ts`.
  */
 export interface ChallengeWorld
@@ -149,7 +149,7 @@ function withoutAtEnd(goal: AnyProperty): AnyProperty {
   return rest;
 }
 
-/** The model check whose steps are a challenge's moves. It is not part of any suite. */
+/** The model check whose transitions are a challenge's moves. It is not part of any suite. */
 export const modelCheckOf = ({ goal, crashes, ...world }: ChallengeWorld): ModelCheck => ({
   ...world,
   kind: 'model-check',

@@ -40,7 +40,7 @@ typed<Types>().property<number>({
 expectTypeOf<Types['output']>().toEqualTypeOf<number | null>();
 expectTypeOf<TypesOf<typeof protocol, unknown, 'server'>['output']>().toEqualTypeOf<number>();
 
-// Checked by `tsc`: the steps of a script are typed too.
+// Checked by `tsc`: the instructions of a script are typed too.
 const { ask, sendsMatching } = typed<Types>().script;
 sendsMatching({ where: ({ round }) => round === 1 });
 // @ts-expect-error: the field is called `round`

@@ -32,7 +32,6 @@ export const partD = testsOf('D', protocolOf('redis-migration', { node: migratin
 export type ServerTypes = TypesOf<typeof replication, messages.ServerOptions, 'server'>;
 export type SentinelTypes = TypesOf<typeof monitored, messages.SentinelOptions, 'sentinel'>;
 export type ClusterTypes = TypesOf<typeof cluster, messages.ClusterOptions, 'node'>;
-export type ScriptedTypes = TypesOf<typeof cluster, unknown, 'scripted'>;
 
 const all = { id: 'redis', message: messages.Message, roles: { server, sentinel, node, scripted } };
 
