@@ -160,9 +160,9 @@ function findUnion(shape: UnionShape, value: unknown, at: Place): string | undef
   if (candidates.length === 0) return mismatch(shape, value, at);
   if (tag !== null && isObject(value)) {
     const objects = candidates.filter((candidate) => candidate.kind === 'object');
-    const known = objects.flatMap((object) => tagValues(object, tag));
     const chosen = objects.find((object) => (tagValues(object, tag) as readonly unknown[]).includes(own(value, tag)));
     if (chosen !== undefined) return findObject(chosen, value, at);
+    const known = objects.flatMap((object) => tagValues(object, tag));
     const problem = findProblem({ kind: 'enum', values: known }, own(value, tag), inside(at, value, field(tag)));
     return problem === undefined ? undefined : `${problem}${didYouMean(own(value, tag), known)}`;
   }

@@ -160,7 +160,14 @@ export function worldProblem(value: Suite.Test, seed: number, lab: Scope): strin
   const scope: Scope = { ...lab, protocol: value.protocol, isLaterWorld: seed !== 1 };
   if (value.kind === 'model-check')
     return nodes.problem(value.nodes, 'nodes', scope) ?? initProblem(value, 'workload', scope);
-  const path = value.kind === 'scenario' ? 'world' : 'world(…)';
+  // Its world is one of its fields. Only the nodes are checked again, to put them into the scope.
+  if (value.kind === 'scenario')
+    return (
+      nodes.problem(value.world.plan.nodes, 'world.plan.nodes', scope) ??
+      initProblem(value.world, 'world.workload', scope) ??
+      recoveryProblem(value, value.world, 'world')
+    );
+  const path = 'world(…)';
   try {
     const drawn = worldOf(value, seed);
     const problem =
