@@ -52,7 +52,12 @@ import { type LikelyCauses, Overdue, type Protocol, roleOf, testsOf, Type, typed
 import { Violation, violationKind } from '#course';
 import { properties, protocol as ring } from '#lab/20-name';
 import { Message, type Options } from '../messages.ts';
-const [node, id, n, ref, asked, promised] = ['p1', 'q1', 4, 2, { ref: 1 }, { n: 5, ref: 1 }] as const;
+const node = 'p1';
+const id = 'q1';
+const n = 4;
+const ref = 2;
+const asked = { ref: 1 };
+const promised = { n: 5, ref: 1 };
 type Sent = { type: 'clone' } | { type: 'refused' };
 const { liberty, whereMessage } = typed<Omit<TypesOf<typeof ring>, 'message'> & { message: Sent }>();
 type Run = FailingRun<Omit<TypesOf<typeof ring>, 'message'> & { message: { type: 'vote'; granted: boolean } }>;

@@ -89,7 +89,8 @@ test('in any run, it blames every other node that the rule names, never a blamel
     const run = new Run();
     let last = run.ask('a', null, [send(hops[0] ?? 'a', 0)]);
     for (const [index, node] of hops.entries()) last = run.deliver(last, node, [send(hops[index + 1] ?? 'a', 0)]);
-    const [named, blameless] = [some('named'), some('blameless')];
+    const named = some('named');
+    const blameless = some('blameless');
     const blame = { blames: named, blamesPeers: draw.chance('peers') < 0.5 };
     for (const found of [
       blamed(run, { facts: [refOf(last, 1)], ...blame }, blameless),

@@ -91,7 +91,8 @@ export function shortfallAt(run: Run, node: NodeId, key: string): string | undef
 }
 
 export function certificateNotKept(run: Run): string | undefined {
-  const [key, node] = [keyIn(run), run.second?.node];
+  const key = keyIn(run);
+  const node = run.second?.node;
   return key === undefined || node === undefined ? undefined : shortfallAt(run, node, key);
 }
 

@@ -63,12 +63,14 @@ function notKept(run: Run, node: NodeId, wanted: Told): string | undefined {
 }
 
 export function entryNotKept(run: Run): string | undefined {
-  const [node, wanted] = [siteIn(run), wantedIn(run)];
+  const node = siteIn(run);
+  const wanted = wantedIn(run);
   return node && wanted && notKept(run, node, wanted);
 }
 
 export function notMailed(run: Run): string | undefined {
-  const [node, wanted] = [siteIn(run), wantedIn(run)];
+  const node = siteIn(run);
+  const wanted = wantedIn(run);
   const update = wanted && run.handlers.find((it) => it.request !== undefined && has(storedIn(it), wanted));
   if (!update || update.node === node) return undefined;
   const isMailed = run.handlers.some(({ sends }) =>
@@ -79,7 +81,8 @@ export function notMailed(run: Run): string | undefined {
 
 /** Follows the exchanges between the site that lacks an entry and those that have it. */
 export function notExchanged(run: Run): string | undefined {
-  const [node, wanted] = [siteIn(run), wantedIn(run)];
+  const node = siteIn(run);
+  const wanted = wantedIn(run);
   if (node === undefined || wanted === undefined) return undefined;
   const stores = run.handlers.filter((it) => has(storedIn(it), wanted));
   const [origin] = stores;
@@ -168,7 +171,8 @@ export function sumsCollide(run: Run, { node, other, observed }: Collision): str
   if (unchanged !== undefined)
     return `In #${unchanged.n}, ${unchanged.node} stores an entry, but the \`sum\` in its status stays the same.`;
   const [key, ...others] = [...new Set([...a.keys(), ...b.keys()])].filter((it) => {
-    const [one, two] = [a.get(it), b.get(it)];
+    const one = a.get(it);
+    const two = b.get(it);
     // No output shows whether a certificate is still in the sum.
     if (![one, two].some((entry) => typeof entry?.value === 'string')) return false;
     return !one || !two || !isSame(one.stamp, two.stamp);
@@ -179,7 +183,8 @@ export function sumsCollide(run: Run, { node, other, observed }: Collision): str
       `The items differ for ${others.length + 1} keys, and the sum hides that. It must cover the key and the whole ` +
       'stamp of every entry. If it combines a hash for each entry, check that equal changes cannot cancel.'
     );
-  const [one, two] = [a.get(key), b.get(key)];
+  const one = a.get(key);
+  const two = b.get(key);
   const isTie = one?.stamp.time === two?.stamp.time && one?.value === two?.value;
   const part = `${isTie ? 'the site in the stamp of' : 'the entry for'} ${showName(key)}`;
   return `The items differ only in ${part}. The checksum leaves out what differs there, or is not recomputed.`;

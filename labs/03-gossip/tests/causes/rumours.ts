@@ -6,7 +6,8 @@ import { type Handler, keyIn, optionsOf, type Run, receivedIn, siteIn, storedIn 
 
 /** The life of the rumour that the violation is about, at its site, from the handler that stored it. */
 function rumourIn(run: Run) {
-  const [node, key] = [siteIn(run), keyIn(run)];
+  const node = siteIn(run);
+  const key = keyIn(run);
   if (node === undefined || key === undefined) return undefined;
   const all = run.handlersOf(node);
   const entryIn = (it: Handler) => storedIn(it).findLast((entry) => entry.key === key);

@@ -177,7 +177,8 @@ function advance(state: Outputs, told: Told, fact: Output): Outputs | Violation 
     );
   }
   if (told.stamp.time === held.stamp.time) {
-    const [old, now] = [show(held.stamp), show(told.stamp)];
+    const old = show(held.stamp);
+    const now = show(told.stamp);
     const other = state.ties[`${told.key} ${now} ${old}`];
     if (other !== undefined)
       return new Violation(

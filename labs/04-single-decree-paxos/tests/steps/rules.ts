@@ -62,7 +62,8 @@ const backsOff = (judge: (ofP1: number[], ofP2: number[], evidence: Evidence) =>
         entry(sentAt, node, []).push(at);
         const gapsOf = (all: number[] = []) =>
           all.slice(1, RETRIES + 1).map((time, index) => Math.round((time - (all[index] ?? 0)) / 1000));
-        const [ofP1, ofP2] = [gapsOf(sentAt.p1), gapsOf(sentAt.p2)];
+        const ofP1 = gapsOf(sentAt.p1);
+        const ofP2 = gapsOf(sentAt.p2);
         if (ofP1.length + ofP2.length < 2 * RETRIES) return sentAt;
         return judge(ofP1, ofP2, { facts: [ref], nodes: ['p1', 'p2'] }) ?? sentAt;
       },
@@ -78,7 +79,8 @@ export const gapsDiffer = backsOff((ofP1, ofP2, evidence) => {
 export const LARGE_DELTA = 100;
 
 export const gapsLeaveRoom = backsOff((ofP1, ofP2, evidence) => {
-  const [least, most] = [Math.min(...ofP1, ...ofP2), Math.max(...ofP1, ...ofP2)];
+  const least = Math.min(...ofP1, ...ofP2);
+  const most = Math.max(...ofP1, ...ofP2);
   if (most - least > 4 * LARGE_DELTA) return undefined;
   return new Violation(
     evidence,

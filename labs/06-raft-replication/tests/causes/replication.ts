@@ -23,7 +23,8 @@ function unanswered(leader: Leadership, follower: NodeId): string | undefined {
   const own = leader.run.handlersOf(follower);
   const answered = own.findLast(({ sends }) => sends.some(({ message }) => isReply(message)))?.n ?? 0;
   const ignored = own.filter(({ n, message }) => n > answered && isRequest(message) && message.term === leader.term);
-  const [first, last] = [ignored[0], ignored.at(-1)];
+  const first = ignored[0];
+  const last = ignored.at(-1);
   if (!raft.isJudged(follower) || first === undefined || first === last || !leader.isOld(first)) return undefined;
   return `From #${first.n} on, ${follower} answers none of the requests that it receives.`;
 }

@@ -180,7 +180,8 @@ function droppedByManifest(run: Run, miss: Miss, isOtherTablet: boolean): string
       `although that table has a later entry. No other table in the ${manifest} has it either.`
     );
   const finding = `No table in the ${manifest} has ${what}, and a recovery no longer replays it from the log.`;
-  const [author, reply] = [run.senderOf(dropping.by), replyTo(run, by)];
+  const author = run.senderOf(dropping.by);
+  const reply = replyTo(run, by);
   if (!author || !reply || !run.bootUpTo(reply).includes(author) || author === reply) return finding;
   return `${finding} ${author.node} sends the manifest in #${author.n}, before the log's reply arrives in #${reply.n}.`;
 }

@@ -136,7 +136,8 @@ export function stalledTablet(run: Run): string | undefined {
 /** A server that does not execute a request, although its lease is extended both before and after it. */
 function unhelpfulHolder(run: Run, late: readonly Handler[], node: string): string | undefined {
   const extensions = received(late, 'extended').filter((it) => it.node === node);
-  const [first, last] = [extensions[0], extensions.at(-1)];
+  const first = extensions[0];
+  const last = extensions.at(-1);
   if (!first || !last || first.message.generation !== last.message.generation) return undefined;
   const asked = requestsIn(run).find(({ by }) => by.node === node && by.n > first.n && by.n < last.n);
   const answer = outputs(late, 'ok', 'row', 'refused').find(({ value }) => value.id === asked?.id);

@@ -16,7 +16,8 @@ export function wrongArrival(run: Run, { shard }: { shard: string }): string | u
     return `${refused.id} was answered "refused" in #${refused.answered?.n}, and yet the shard went to ${node}.`;
   // Follows the chain of messages backwards, to one that a later move has overtaken.
   for (let got = arrival, sent = run.senderOf(got); sent !== undefined; got = sent, sent = run.senderOf(got)) {
-    const [from, to] = [sent.n, got.n];
+    const from = sent.n;
+    const to = got.n;
     const newer = moves.findLast(({ asked }) => asked.n > from && asked.n < to);
     if (newer === undefined) continue;
     const old = `a message that ${sent.node} had sent in #${from}, before ${newer.id} was requested`;
