@@ -84,7 +84,7 @@ export const acknowledgedTooSoon = inHandler((handler, run, { index }: AtIndex) 
   const own = run.bootUpTo(handler);
   const written = own.findLast((it) => appendsIn(it).some((entry) => entry.index === index));
   if (written !== undefined && appendsIn(written).some((it) => it.index === index && it.lazy))
-    return `${node} writes index ${index} lazily in #${written.n}, and makes no durable write before it replies.`;
+    return `${node} writes index ${index} lazily in #${written.n}, and replies before any later write makes it durable.`;
   const isInSnapshot = own.some((it) => (snapshotIn(it)?.lastIncludedIndex ?? 0) >= index);
   if (written !== undefined || isInSnapshot || handler.isCutShort) return undefined;
   return `${node} has not written index ${index} since it booted. Acknowledge only what you have stored.`;
