@@ -55,6 +55,8 @@ test('a model check must finish in the full run', async () => {
     ({ kind: 'model-check', explored: { exhausted, states: 1 } }) as TestResult;
   expect(await problemsOf(({ quick }) => modelCheck(!quick))).toEqual([]);
   expect(await problemsOf(() => modelCheck(false))).toEqual([expect.stringContaining('the search did not finish')]);
+  const undecided = { ...modelCheck(false), why: 'undecided', because: 'It never rests.' } as const;
+  expect(await problemsOf(() => undecided)).toEqual([expect.stringContaining('is undecided. It never rests.')]);
 });
 
 test.each([

@@ -51,10 +51,15 @@ export async function checkSolution(check: LabCheck): Promise<string[]> {
     const { restriction, states, transitions, depth } = test.explored;
     const exhausted = test.explored.exhausted && restriction === undefined;
     const size = `${states} states, ${transitions} steps, depth ${depth}`;
-    check.say(exhausted, `model check ${test.id}: ${size}${exhausted ? '' : ', and the search did not finish'}`);
+    check.say(exhausted, `model check ${test.id}: ${size}${exhausted ? '' : whyIncomplete(test)}`);
   }
   return [correctLine(quick)];
 }
+
+const whyIncomplete = ({ why, because }: TestResult): string =>
+  why === 'undecided'
+    ? `, and one of its rules is undecided. ${because} Leave that rule to a storm or a scenario`
+    : ', and the search did not finish';
 
 /** Returns its line of verdicts.txt. */
 export async function checkAlternative(check: LabCheck, { id, files }: Alternative): Promise<string[]> {

@@ -96,13 +96,14 @@ export class Violations {
       if ((this.bits & (1 << place)) !== 0) continue;
       const unmet = new Set([...cycling].filter((observers) => !this.wouldHold(observers, place)));
       if (unmet.size === 0) continue;
-      if (this.observers.properties[place]?.kind !== 'eventually') {
+      // An `eventually` property is violated if a fair schedule never reaches its goal. A schedule that keeps reaching
+      // the goal and losing it again proves nothing either way: new requests may keep arriving, or old values may.
+      const isEventually = this.observers.properties[place]?.kind === 'eventually';
+      const [states] = isEventually ? graph.fair((state) => unmet.has(observersIn(state))) : [];
+      if (states === undefined) {
         this.leaveUndecided(place, NEVER_AT_REST);
         continue;
       }
-      // An `eventually` property is violated if a fair schedule never reaches its goal.
-      const [states] = graph.fair((state) => unmet.has(observersIn(state)));
-      if (states === undefined) continue;
       const first = least(states);
       const missing = this.observers.atRest(observersIn(first), place);
       if (typeof missing === 'string') this.add(place, missing, first, [], graph.cycle(states));

@@ -12,6 +12,7 @@ import type { Bounds } from '../../../engine/simulator/effects.ts';
 import { blind } from '../../../engine/simulator/observer.ts';
 import { compileProtocol } from '../../course/compile-protocol.ts';
 import { choicesOf, makeWorld, type Run } from '../../course/make-world.ts';
+import { withOnly } from '../../course/rules-of.ts';
 import type { ModelCheck } from '../../course/suite.ts';
 import type { Counterexample, TestResult } from '../report.ts';
 import { describeRun, type Origin } from '../runs/counterexample.ts';
@@ -137,10 +138,12 @@ function replayFirstFailure(
   if (first === undefined) return null;
   const steps = 'idle' in first ? [...first.steps, ...first.idle] : first.steps;
   const run: Run = { seed: 0, choices: choicesOf(steps) };
+  const rule = 'property' in first ? first.property.id : null;
   try {
-    const counterexample = describeRun(test, run, answersOn(test, steps, nodeRunner, bounds), bounds, origin);
-    if (counterexample !== null && counterexample.property === ('property' in first ? first.property.id : null))
-      return counterexample;
+    // A replay ends where a cycle closes, so there it could violate another rule that the search has left undecided.
+    const answers = answersOn(test, steps, nodeRunner, bounds);
+    const counterexample = describeRun(withOnly(test, rule), run, answers, bounds, origin);
+    if (counterexample?.property === rule) return counterexample;
   } catch (error) {
     if (!(error instanceof Unreadable)) throw error;
     return error.message;

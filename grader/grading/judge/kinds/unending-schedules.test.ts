@@ -36,6 +36,15 @@ const onPrefixes = property<number>({ ...invariant, atEnd: wrong, judgesPrefixes
 const atTheEnd = property<number>({ ...invariant, atEnd: wrong });
 const eventually = property<number>({ ...about('once'), ...counting, kind: 'eventually', missing: wrong });
 
+/** Unlike the others, it can be wrong and then right again. */
+const evenHellos: Fold<number> = {
+  initial: () => 0,
+  on: { output: (parity, { value }) => (parity + Number(value === 'hello')) % 2 },
+};
+const odd = (parity: number) => (parity === 1 ? new Violation({ facts: [0] }, 'an odd number of hellos') : undefined);
+const evenAtTheEnd = property<number>({ ...invariant, ...evenHellos, atEnd: odd });
+const eventuallyEven = property<number>({ ...about('once'), ...evenHellos, kind: 'eventually', missing: odd });
+
 const atMostTimeouts = (most: number): Prune<number> => ({
   initial: () => 0,
   on: { timer: (count) => count + 1 },
@@ -116,6 +125,11 @@ test('generated programs, against the reference search with the rule judged at o
         if (outcome === 'undecided') expect(explored.exhausted).toBe(false);
         expect(failures[0]?.shown?.counterexample.property).toBe(failures[0]?.id);
       }
+      // Both judge where a run ends, so liveness must not pass on a schedule that keeps the invariant from passing.
+      const [asInvariant, asLiveness] = [evenAtTheEnd, eventuallyEven].map(
+        (rule) => judged({ ...modelOf(rule), bounds: { states: 20 * STATES } }, it).ruleVerdicts.get('once')?.verdict,
+      );
+      if (asLiveness === 'passed') expect(asInvariant).toBe('passed');
     }),
     { numRuns: 300 },
   );
@@ -158,6 +172,13 @@ describe('a program that comes to rest on some schedules, and is wrong only on t
     expect([ruleVerdicts.get('once')?.why, ruleVerdicts.get('other'), failures]).toEqual(['undecided', passed, []]);
   });
 
+  test('a rule that is undecided does not hide the violation of another on the same cycle', () => {
+    const properties = [atTheEnd, { ...eventually, id: 'live' }];
+    const { ruleVerdicts, failures } = judged({ ...cycling, properties }, program({ a }));
+    expect([ruleVerdicts.get('once')?.why, ruleVerdicts.get('live')?.verdict]).toEqual(['undecided', 'violated']);
+    expect(failures[0]?.shown?.counterexample.property).toBe('live');
+  });
+
   test.each([onPrefixes, atTheEnd])('a history that cannot be decided establishes nothing: %#', (rule) => {
     const atEnd = (count: number) => (count === 1 ? ({ kind: 'ran-out', because: 'Too long.' } as const) : undefined);
     const once = program({ a: { request: (node) => node.output('hello') } });
@@ -178,6 +199,32 @@ describe('a program that comes to rest on some schedules, and is wrong only on t
     const model = { ...cycling, properties: [before('x', 'y'), atTheEnd] };
     expect(judged(model, program({ a: { request, timer } })).ruleVerdicts.get('once')?.why).toBe('undecided');
   });
+});
+
+test('liveness does not pass if a fair cycle keeps undoing its goal', () => {
+  const endsWithNew = property<Json>({
+    ...about('converges'),
+    kind: 'eventually',
+    initial: () => null,
+    on: { output: (_, { value }) => value },
+    missing: (last) => (last === 'new' ? undefined : new Violation({ facts: [0] }, 'b is behind')),
+  });
+  const a: Part = {
+    request(node) {
+      node.send('b', 'old');
+      node.send('b', 'new');
+    },
+  };
+  const verdictOn = (network: WorldModel['network'], b: Part) =>
+    judged(
+      { nodes: nodes('a', 'b'), network, requests, properties: [endsWithNew] },
+      program({ a, b }),
+    ).ruleVerdicts.get('converges');
+  const takesAny: Part = { message: (node, message) => node.output(message) };
+  const takesNew: Part = { message: (node, message) => message === 'new' && node.output(message) };
+  expect(verdictOn('multiset', takesAny)?.verdict).toBe('violated');
+  expect(verdictOn('set', takesAny)?.why).toBe('undecided');
+  expect(verdictOn('set', takesNew)).toEqual(passed);
 });
 
 describe('chain replication, where duplicates of old updates can change the tail forever', () => {
