@@ -29,7 +29,9 @@ describe.for(savedVersions)('from version %s', (version) => {
   const { at, columns, json, list, text } = unpack(version);
   const course = at('term');
   beforeAll(async () => {
-    await installCourse(course, { refreshSpec: async (_, spec) => spec, onNotice: (notice) => expect.fail(notice) });
+    // The only thing that the teacher should have to hear about is the update of package.json.
+    const onNotice = (text: string) => expect(text).toContain('"#lab/*" in package.json');
+    await installCourse(course, { refreshSpec: async (_, spec) => spec, onNotice });
   });
 
   test('the contract: a program that asserts its meaning passes', async () => {

@@ -9,7 +9,7 @@ import { suiteHash } from '../../grading/loader/hash.ts';
 import { isInstalledLab } from '../../grading/loader/installed.ts';
 import { labFolders } from '../../grading/loader/labs.ts';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
-import { KIT_PACKAGE } from '../../grading/loader/root.ts';
+import { KIT_PACKAGE, kitRoot } from '../../grading/loader/root.ts';
 import { saveOrThrow } from '../../grading/loader/save.ts';
 import { loadCourseFile } from './course-file.ts';
 import { adopt, installCourse, isOnlyADependency } from './install.ts';
@@ -71,6 +71,16 @@ test('a listed lab comes with its solution and chapter, which Git ignores until 
   expect(read(`${LAB}/README.md`)).toBe('lesson');
   expect(isInstalledLab('03-tiny', root)).toBe(false);
   expect(untracked()).toContain('solutions/03-tiny/one.ts');
+});
+
+test('a course that was created by 1.0 finds the labs of this version, and keeps the rest of its package.json', async () => {
+  const { install, edit, read } = course();
+  const packageWith = (path: string) => JSON.stringify({ name: 'mine', imports: { '#lab/*': path } }, null, 4);
+  edit('package.json', packageWith('./labs/*/tests/rules/index.ts'));
+  expect(await install()).toEqual([expect.stringContaining('"#lab/*" in package.json')]);
+  const { imports } = JSON.parse(readFileSync(join(kitRoot, 'package.json'), 'utf8'));
+  expect(read('package.json')).toBe(packageWith(imports['#lab/*']));
+  expect(await install()).toEqual([]);
 });
 
 test('the appendix is listed and adopted by its name', async () => {

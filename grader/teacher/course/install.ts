@@ -16,7 +16,7 @@ import {
 import { labAmong, labFolders } from '../../grading/loader/labs.ts';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
 import { hiddenEntry } from '../../grading/loader/load-suite.ts';
-import { kitOf } from '../../grading/loader/root.ts';
+import { KIT_PACKAGE, kitOf } from '../../grading/loader/root.ts';
 import { removeBelow, saveOrThrow } from '../../grading/loader/save.ts';
 import { shortLab } from '../../views/reports/commands.ts';
 import { loadCourseFile } from './course-file.ts';
@@ -44,6 +44,8 @@ export async function installCourse(root: string, options: InstallOptions): Prom
   });
   if (planned === undefined)
     throw new UsageError(`There is no ${COURSE_FILE} in ${root}. To start a course, run there: npx lockstep init .`);
+
+  updateLabImports(root, onNotice);
 
   for (const folder of installedFolders(root)) {
     // A solution whose lab is the teacher's, as after an interrupted `adopt`.
@@ -88,6 +90,20 @@ export async function installCourse(root: string, options: InstallOptions): Prom
   }
   // The course file's other mistakes show only once the labs are there.
   for (const { lab } of loadCourseFile(root)?.assignments ?? []) assertHiddenTests(lab.id, root);
+}
+
+/** `init` has copied the meaning of `#lab/…` into the course's package.json, and in 1.0 that was another file. */
+function updateLabImports(root: string, onNotice: InstallOptions['onNotice']): void {
+  const old = '"./labs/*/tests/rules/index.ts"';
+  const current = '"./labs/*/tests/index.ts"';
+  const path = join(root, 'package.json');
+  const text = existsSync(path) ? readFileSync(path, 'utf8') : '';
+  if (!text.includes(old)) return;
+  saveOrThrow(path, text.replace(old, current));
+  onNotice(
+    `Lockstep has changed "#lab/*" in package.json to ${current}, where its labs now have that file. Commit this. ` +
+      `If you have written or adopted a lab, port it as ${KIT_PACKAGE}/grader/docs/changelog.md describes.`,
+  );
 }
 
 /** Whether the lab is installed only because a chapter or another lab uses it. */
