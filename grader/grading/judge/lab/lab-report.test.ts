@@ -6,7 +6,7 @@ import type { Program } from '../../compiler/program.ts';
 import { allTests, type Test } from '../../course/suite.ts';
 import type { Problem } from '../../loader/program.ts';
 import { unjudged } from '../kinds/judge-test.ts';
-import { stopped } from '../verdict.ts';
+import { notRunAfter, stopped } from '../verdict.ts';
 import { prepareLocally } from '../workers/grade-locally.ts';
 import { judgeTests, wantedTests } from './judge-tests.ts';
 import type { LabJob } from './lab-job.ts';
@@ -92,6 +92,17 @@ describe('for the solution', () => {
     fc.assert(property, { numRuns: 10 });
   });
 
+  test('a test that was stopped at a flood is run again, and only that result counts', () => {
+    const storm = judged.find(({ result }) => result.kind === 'storm')!;
+    const test = allTests(solution.suite).find(({ id }) => id === storm.result.id)!;
+    const cutShort = unjudged({ test, visibility: storm.result.visibility }, notRunAfter(1));
+    const flooded = { ...cutShort, result: { ...cutShort.result, isFlooded: true } };
+    const withFlood = judged.map((it) => (it === storm ? flooded : it));
+    const { report, added } = solution.reported({}, withFlood);
+    expect(added.map(({ result }) => result.id)).toEqual([test.id]);
+    expect(report).toEqual(solution.report({}, judged));
+  });
+
   test('a problem is left out only if its file matters to unassigned parts alone', () => {
     const problems = ['server.ts', 'histories.ts', 'own.ts'].map((file) => ({ file }) as Problem);
     const filesWith = (asked: Partial<LabJob>) =>
@@ -158,6 +169,8 @@ test('in an official report to be read later, every failure has a run, and other
   const [first, ...others] = hasRun(false);
   expect([first, others.includes(true), others.length >= 3]).toEqual([true, false, true]);
   expect(hasRun(true)).not.toContain(false);
+  const unofficial = report({ seeds: 2, showsMore: true }).failures;
+  expect(unofficial.map(({ counterexample }) => counterexample)).toContain(null);
 });
 
 test("Node's message for an exception is handed over beside the report, and is not in it", async () => {

@@ -43,6 +43,8 @@ test('a part that repeats the tests of an earlier one gets new seeds', () => {
   const later = assignmentNamed('00B', { parts: ['B'] });
   const all = [newSeeds(opened.assignment), newSeeds({ ...later, parts: ['A'] }), newSeeds(later)];
   expect(all.map((seeds) => seedIdOf(seeds, 'ada'))).toEqual(['everybody', 'everybody', 'everybody-00B']);
+  // An earlier version could give each student their own seeds.
+  expect(seedIdOf({ sameSeeds: false }, 'ada')).toBe('ada');
 });
 
 test('the derivation of a seed never changes, because recorded grades depend on it', () => {
