@@ -52,3 +52,12 @@ test.each([
   expect(checked).toMatch(words);
   expect(checked).not.toMatch(/bug in Lockstep|process ended/);
 });
+
+test('a slip in lab.json is named even if the results are cached', async () => {
+  const root = await courseWith('ring([1, 2])', 'ring([1, 2])');
+  const command = 'grade 20 --solution --test slip';
+  expect(await lockstepIn(root, command)).not.toContain('mistake in the course');
+  const path = join(root, 'labs/20-ring-election/lab.json');
+  writeFileSync(path, JSON.stringify({ ...JSON.parse(readFileSync(path, 'utf8')), longScenarios: ['slipp'] }));
+  expect(await lockstepIn(root, command)).toContain('longScenarios names "slipp"');
+});

@@ -18,9 +18,15 @@ export function checkedBoolean(name: string, result: unknown): boolean {
   return result;
 }
 
-/** Names the part of a test that has thrown. `where` follows "threw at". */
+/** What a fold has returned for `state`. Throws if it has returned nothing. */
+export function checkedState(state: unknown, next: unknown): unknown {
+  if (next === undefined && state !== undefined) throw wrongResult('It', next, 'the next state or a Violation');
+  return next;
+}
+
+/** Names the part of a test that has thrown or returned nonsense. `where` follows "failed at". */
 export const thrownBy = (name: string, where: string, error: unknown): Error =>
-  new Error(`${name} threw at ${where}: ${error instanceof Error ? error.message : String(error)}`);
+  new Error(`${name} failed at ${where}: ${error instanceof Error ? error.message : String(error)}`);
 
 /** Runs the suite's code. If it throws, the error says which part of the suite is wrong. */
 export function guarded<T>(name: string, where: string, run: () => T): T {

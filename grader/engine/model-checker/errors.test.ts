@@ -29,22 +29,22 @@ describe('the error names what is wrong in', () => {
     [
       'a property',
       { properties: [{ ...small.neverBack, on: { output: boom } }] },
-      'The property never-back threw at the fact output: boom',
+      'The property never-back failed at the fact output: boom',
     ],
     [
       'the initial state of a property',
       { properties: [{ ...small.neverBack, initial: boom }] },
-      'The property never-back threw at its initial state: boom',
+      'The property never-back failed at its initial state: boom',
     ],
     [
       'the initial state of a prune',
       { prunes: [{ initial: boom, on: {}, when: () => false }] },
-      'prunes[0] threw at its initial state: boom',
+      'prunes[0] failed at its initial state: boom',
     ],
     [
       'a property that judges its state',
       { properties: [{ ...small.neverBack, exercised: boom } as (typeof one.properties)[number]] },
-      'The property never-back threw at its state: boom',
+      'The property never-back failed at its state: boom',
     ],
     [
       'a fold state that is not JSON data',
@@ -73,10 +73,10 @@ describe('the error names what is wrong in', () => {
     [
       'a workload',
       { workload: { init: () => ({ state: 0 }), onOutput: boom } },
-      'The workload threw at an output of c: boom',
+      'The workload failed at an output of c: boom',
     ],
-    ['the start of a workload', { workload: { init: boom } }, 'The workload threw at its start: boom'],
-    ['a prune', { prunes: [{ initial: () => 0, on: {}, when: boom }] }, 'prunes[0] threw at its state: boom'],
+    ['the start of a workload', { workload: { init: boom } }, 'The workload failed at its start: boom'],
+    ['a prune', { prunes: [{ initial: () => 0, on: {}, when: boom }] }, 'prunes[0] failed at its state: boom'],
   ])('%s', (_, change, words) => {
     expect(() => exploreModel({ ...one, ...change }, counter)).toThrow(words);
   });

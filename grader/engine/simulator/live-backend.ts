@@ -191,7 +191,9 @@ export class LiveBackend implements NodeBackend {
           raw === undefined
             ? 'is missing: add `get status()` as the handout says'
             : `is not what the lab expects: ${codec.refusal(raw)}`;
-        return actions.nodeError('refused', `The status of ${node.id} ${what}.`);
+        const isField = Object.hasOwn(boot.instance as Instance, 'status');
+        const advice = isField ? ' The grader reads `status`, so give a field of your own another name.' : '';
+        return actions.nodeError('refused', `The status of ${node.id} ${what}.${advice}`);
       }
       return copy;
     } catch (error) {

@@ -1,4 +1,4 @@
-/** How the network identifies a message, and how filters and script steps match one. */
+/** How the network identifies a message, and how filters and instructions match one. */
 import type { Json, NodeId } from '#contract';
 import { checkedBoolean } from '../base/results.ts';
 import { toMicros } from '../base/time.ts';

@@ -180,8 +180,8 @@ export const TestResult = Type.Object(
       Type.Object(
         {
           /**
-           * Every state was seen, and every rule judged on every schedule. Otherwise every rule was decided before that,
-           * or `because` says what ended the search or left a rule undecided.
+           * Every state was seen, and every rule judged on every schedule. Otherwise every rule was decided before
+           * that, or `because` says what ended the search or left a rule undecided.
            */
           exhausted: Type.Boolean(),
           /** Set if the program had too many states, so that these figures are about only some of the schedules. */

@@ -354,7 +354,7 @@ describe('suites and variants', () => {
     [
       'a file that is not handed in',
       [propertyTest('safe-law', 'A', 'safe', 'messages.ts')],
-      ['test "safe-law" uses messages.ts, which is not in handIn.'],
+      ['test "safe-law" uses messages.ts, which is not in handIn. Add it there, or correct the name in `roleOf`.'],
     ],
     [
       'one rule in two wordings',

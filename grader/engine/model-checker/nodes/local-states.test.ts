@@ -201,6 +201,18 @@ describe('there is no state after a node error', () => {
         },
     },
     {
+      what: 'a field that happens to be called status',
+      kind: 'refused',
+      text: /give a field of your own another name/,
+      make: (Node) =>
+        class T extends base(Node) {
+          override onRequest() {
+            this.output(word('before'));
+            Object.defineProperty(this, 'status', { value: 'idle', enumerable: true });
+          }
+        },
+    },
+    {
       what: 'a status that acts',
       kind: 'refused',
       text: /must be read-only/,

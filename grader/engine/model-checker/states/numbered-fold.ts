@@ -1,5 +1,5 @@
 /** A fold with numbered states. Each transition (a state plus a list of facts) is computed once. */
-import { guarded } from '../../base/results.ts';
+import { checkedState, guarded } from '../../base/results.ts';
 import type { AnyProperty, Fold } from '../../checkers/property.ts';
 import { Violation } from '../../trace/violation.ts';
 import { canonical, NotJson, valueIn } from '../nodes/canonical.ts';
@@ -88,7 +88,7 @@ export class NumberedFold {
       if (fold === undefined || this.watches?.(fact.node) === false) continue;
       if (!read) value = valueIn(this.texts[state] as string); // a known number
       read = true;
-      const next = guarded(this.name, `the fact ${kind}`, () => fold(value, fact));
+      const next = guarded(this.name, `the fact ${kind}`, () => checkedState(value, fold(value, fact)));
       if (next instanceof Violation && this.property !== undefined) {
         violations.push({ property: this.property, because: next.because, at });
         return -1 - violations.length;

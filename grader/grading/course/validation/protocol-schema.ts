@@ -227,7 +227,9 @@ export function patternProblem(watch: Watch, path: string, { protocol, nodes }: 
   const problems = Object.entries(protocol.roles)
     .filter(([name]) => own === undefined || name === own)
     .map(([, it]) => mismatchWith(it[watch.kind]));
-  return problems.includes(undefined) ? undefined : problems[0];
+  if (problems.includes(undefined)) return undefined;
+  if (own === undefined) return problems[0];
+  return `${problems[0]} Change these fields, or the \`${watch.kind}\` schema of the role "${own}", which ${watch.node} has.`;
 }
 
 /** The types of all messages and requests of these valid tests. Undefined if a message's schema does not list them. */

@@ -148,7 +148,17 @@ test.each([
     { type: 'ping', valu: 1 },
     'script[2].what.fields.valu is not a known field. Did you mean "value"?',
   ],
-  ['script.3.what.fields', 'seven', 'script[3].what.fields must be an integer, but it is "seven".'],
+  [
+    'script.3.what.fields',
+    'seven',
+    'script[3].what.fields must be an integer, but it is "seven". ' +
+      'Change these fields, or the `output` schema of the role "echo", which b has.',
+  ],
+  [
+    'script.3',
+    { kind: 'output', node: 'a' },
+    'script[3] only says what to wait for. Put it inside `expect`, `never`, `assume` or `may`.',
+  ],
   [
     'script.0.match.type',
     'pink',
@@ -168,6 +178,10 @@ test.each([
   ['duplicate pink', 'rule "right": a cause depends on "duplicate pink", but the lab\'s types'],
 ])('a cause cannot depend on %j', (condition, words) => {
   expect(lastLine('scripted', 'ownRule.cause.1.when.0', condition)).toContain(words);
+});
+
+test('a model check asks for a missing `return` too', () => {
+  expect(lastLine('explored', 'properties.0.on.output', () => undefined)).toContain('Is a `return` missing?');
 });
 
 test("a model check's bounds are checked when it is loaded", () => {

@@ -17,10 +17,6 @@ const TESTS_SHOWN = 5;
  * test's world for seed 1. Throws a CourseError.
  */
 export function validateSuite(suite: Suite, manifest: Manifest, { drawsWorlds = false } = {}): void {
-  const refuse = (because: string, problems: readonly string[]) => {
-    if (problems.length > 0)
-      throw new CourseError([`The tests of lab ${suite.lab} ${because}:`, ...problems].join('\n  '));
-  };
   const scope = scopeOf(testsAndChecks(suite));
   const inTest = (test: Test, inFields: string | undefined) => {
     const problem = inFields ?? (drawsWorlds ? worldProblem(test, 1, scope) : undefined);
@@ -31,12 +27,19 @@ export function validateSuite(suite: Suite, manifest: Manifest, { drawsWorlds = 
     ...(suite.stepChecks ?? []).flatMap((check) => inTest(check, stepCheckProblem(check, scope))),
   ];
   const hidden = invalid.splice(TESTS_SHOWN).length;
-  refuse('are not valid', hidden === 0 ? invalid : [...invalid, `… and ${hidden} more.`]);
-  refuse('are not valid', conditionProblems(testsAndChecks(suite)));
-  refuse(`do not match labs/${suite.lab}/lab.json`, [
-    ...suiteProblems(suite, manifest),
-    ...stepCheckProblems(suite, manifest),
-  ]);
+  refuse(suite, 'are not valid', hidden === 0 ? invalid : [...invalid, `… and ${hidden} more.`]);
+  refuse(suite, 'are not valid', conditionProblems(testsAndChecks(suite)));
+  compareWithManifest(suite, manifest);
+}
+
+/** The cheap part of `validateSuite`, for tests whose fields are known to be valid. Throws a CourseError. */
+export function compareWithManifest(suite: Suite, manifest: Manifest): void {
+  const problems = [...suiteProblems(suite, manifest), ...stepCheckProblems(suite, manifest)];
+  refuse(suite, `do not match labs/${suite.lab}/lab.json`, problems);
+}
+
+function refuse({ lab }: Suite, because: string, problems: readonly string[]): void {
+  if (problems.length > 0) throw new CourseError([`The tests of lab ${lab} ${because}:`, ...problems].join('\n  '));
 }
 
 /** For a lab's valid tests: a function that checks the world of one seed, and throws a CourseError. */
@@ -150,7 +153,9 @@ function testProblems(test: Test, manifest: Manifest): string[] {
   }
   for (const file of new Set(filesOf(test))) {
     if (!manifest.handIn.includes(file) && !givenFiles(manifest).includes(file))
-      problems.push(`test "${test.id}" uses ${file}, which is not in handIn.`);
+      problems.push(
+        `test "${test.id}" uses ${file}, which is not in handIn. Add it there, or correct the name in \`roleOf\`.`,
+      );
   }
   return problems;
 }

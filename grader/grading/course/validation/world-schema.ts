@@ -22,6 +22,7 @@ import {
   oneOrMore,
   optional,
   refined,
+  type Schema,
   satisfying,
   text,
   tuple,
@@ -237,8 +238,19 @@ const instruction = byKind<Instruction>('an instruction', {
   assume: { ...waiting, description },
 });
 
+const watchKinds: readonly unknown[] = ['sent', 'delivered', 'output', 'status'] satisfies Watch['kind'][];
+
+/** What `output(…)` and its like return is easily taken for an instruction. */
+const instructionNotWatch: Schema = {
+  ...instruction,
+  problem: (value, path, scope) =>
+    isObject(value) && watchKinds.includes(value.kind)
+      ? `${path} only says what to wait for. Put it inside \`expect\`, \`never\`, \`assume\` or \`may\`.`
+      : instruction.problem(value, path, scope),
+};
+
 export const script = list(
-  refined<Instruction>(instruction, (it, path, scope) => {
+  refined<Instruction>(instructionNotWatch, (it, path, scope) => {
     if (it.kind === 'request') return requestProblem(it, path, scope);
     return 'what' in it ? patternProblem(it.what, `${path}.what`, scope) : undefined;
   }),

@@ -6,7 +6,7 @@ import type { BuiltProgram } from '../../compiler/program.ts';
 import { boundsOf } from '../../course/make-world.ts';
 import type { Manifest } from '../../course/manifest.ts';
 import { filesOf, type Suite, testsAndChecks } from '../../course/suite.ts';
-import { validateSuite, worldValidator } from '../../course/validation/validate-suite.ts';
+import { compareWithManifest, validateSuite, worldValidator } from '../../course/validation/validate-suite.ts';
 import { openWorkerChannel } from '../../sandbox/process/worker-channel.ts';
 import type { Task } from '../api.ts';
 import { Cancelled, type GradingSession, judgeTests } from '../lab/judge-tests.ts';
@@ -74,8 +74,10 @@ export function serveJudge(suite: Suite, handleTask?: TaskHandler): void {
   const answer = (message: Exclude<ToWorker, { kind: 'begin' }>): Answer => {
     try {
       if (message.kind === 'grade') {
-        // Only a valid suite leaves results in the cache, so a run that has some can save a tenth of a second.
-        if (!isValid && !message.job.cached?.size) validateSuite(suite, message.job.manifest);
+        // Only tests with valid fields leave results in the cache, so a run that has some can save a tenth of a second.
+        // But the cache's keys do not cover all of lab.json.
+        if (isValid || message.job.cached?.size) compareWithManifest(suite, message.job.manifest);
+        else validateSuite(suite, message.job.manifest);
         isValid = true;
         session = open(message);
         return { kind: 'judged', judged: judgeTests(message.job, suite, session) };
