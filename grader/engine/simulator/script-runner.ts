@@ -239,8 +239,8 @@ export class ScriptRunner implements Director {
     return Object.fromEntries(this.world.states.filter(({ up }) => up).map(({ id, status }) => [id, status]));
   }
 
-  private blameOf({ blames, blamesPeers }: ScriptBlame) {
-    return { blames: typeof blames === 'function' ? blames(this.statuses()) : blames, blamesPeers };
+  private blameOf({ blames }: ScriptBlame) {
+    return { blames: typeof blames === 'function' ? blames(this.statuses()) : blames };
   }
 
   private act(action: Exclude<ScriptAction, { kind: 'wait' }>): void {

@@ -675,10 +675,9 @@ describe('a script', () => {
       within: 10,
       description: 'Wrong.',
       blames: Object.keys,
-      blamesPeers: true,
     } as Instruction;
     const { world } = play({ plan: {}, script: [{ kind: 'crash', node: 'p3' }, ask('p1', 'send p2 x'), step] }, live());
-    expect(world.outcome).toMatchObject({ violation: { evidence: { blames: ['p1', 'p2'], blamesPeers: true } } });
+    expect(world.outcome).toMatchObject({ violation: { evidence: { blames: ['p1', 'p2'] } } });
   });
   test('never: a violation when the fact happens', () => {
     const { world } = play(

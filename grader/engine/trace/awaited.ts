@@ -14,18 +14,10 @@ export interface Absence {
   readonly to?: readonly NodeId[];
 }
 
-/**
- * For a violation whose nodes may only be reacting to others, or waiting for them. Whatever it says, a node that runs
- * none of the student's code is never blamed (`judge/runs/blame.ts`).
- */
+/** For a rule that knows a likelier culprit than the node at which it is violated (`judge/runs/blame.ts`). */
 export interface Blame {
-  /** The nodes to blame. Default: those that the violation is about. */
+  /** The nodes to blame first. Default: those that the violation is about. */
   readonly blames?: readonly NodeId[] | undefined;
-  /**
-   * For a rule that cannot name the others. Also blames the nodes with which these have exchanged messages during a
-   * wait, or else the senders of the messages that have caused the cited facts.
-   */
-  readonly blamesPeers?: boolean | undefined;
 }
 
 /** A report reads it as "Waiting for NODES to MUST since SINCE". */

@@ -23,7 +23,7 @@ export interface ExpectedValue<Value = unknown> {
 export interface ViolationData {
   /** The id of the rule. For an inherited rule, that is its own id. It is null for an exception. */
   readonly rule: string | null;
-  /** The nodes to blame, all of which run the student's code. Empty if it could be any of those. */
+  /** The student's nodes that may be at fault, the likeliest first. */
   readonly nodes: readonly NodeId[];
   /** The effects that decide the matter, in the order of the run. */
   readonly effects: readonly Ref[];
@@ -40,7 +40,9 @@ export interface ViolationData {
   };
   readonly absent?: {
     readonly kind: EffectKind;
-    /** These three are as in `Absence`. */
+    /** The nodes that should have had the effect. Empty if any node could have. */
+    readonly nodes: readonly NodeId[];
+    /** These three are as in `Absence`. An effect may fit them and yet not be enough, like an attempt that fails. */
     readonly pattern?: Json;
     readonly types?: readonly string[];
     readonly to?: readonly NodeId[];

@@ -24,6 +24,8 @@ export interface Subject {
    * its first effect of that kind.
    */
   readonly matching?: unknown;
+  /** If `in` is a handler that may send the same message to several nodes: the receiver. Default: any. */
+  readonly to?: NodeId;
   /** The field that is wrong, such as `['entries', 0, 'term']`. Default: the effect should not have happened at all. */
   readonly path?: Path;
   /** What that field should have been. Default: the rule does not say. */
@@ -89,8 +91,8 @@ export class Overdue extends Violation {
     if (awaited.since === undefined || awaited.absent === undefined)
       throw new Error(wrongArguments('Overdue({ nodes, must, absent, since }'));
     const since = typeof awaited.since === 'number' ? awaited.since : 0;
-    const { until = since, absent, nodes, blames, blamesPeers } = awaited;
-    super({ facts: [since, until], subject, absent, nodes, blames, blamesPeers }, description);
+    const { until = since, absent, nodes, blames } = awaited;
+    super({ facts: [since, until], subject, absent, nodes, blames }, description);
     this.awaited = awaited;
   }
 }

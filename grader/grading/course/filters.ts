@@ -11,6 +11,9 @@ export const delay = (match: Match, ms: Distribution): MessageFilter => ({
   then: { kind: 'deliver', delay: ms },
 });
 
+/** They take this much longer than usual, so that others overtake them. */
+export const reorder = (match: Match, by: Distribution): MessageFilter => ({ ...match, then: { kind: 'reorder', by } });
+
 /** Each copy arrives `spread` after the original. */
 export const duplicate = (match: Match, spread: Distribution, copies = 1): MessageFilter => ({
   ...match,

@@ -71,3 +71,7 @@ export function occasionOf({ n, from, message, request, timer }: RanHandler<Prot
   const { type } = Object(request);
   return `in #${n}, on ${typeof type === 'string' ? `the request \`${type}\`` : 'a request'}`;
 }
+
+/** The time from one handler to a later one, in whole ms. */
+export const msBetween = <T extends ProtocolTypes>(earlier: RanHandler<T>, later: RanHandler<T>): number =>
+  Math.round((later.event.at - earlier.event.at) / 1000);

@@ -120,6 +120,7 @@ export function violationSchema(json: TSchema) {
   };
   const absent = {
     kind: EffectKind,
+    nodes: Ids,
     pattern: Type.Optional(json),
     types: Type.Optional(Ids),
     to: Type.Optional(Ids),

@@ -25,10 +25,10 @@ test('a program has a line for the violation that is shown, for its data, and fo
 });
 
 test('the data of a wait says what was absent, and when', () => {
-  const absent = { kind: 'send', types: ['vote'], to: ['b', 'c'], due: { from: 2, to: 9 } } as const;
-  expect(linesOf('variant mute', { violation: { rule: 'votes', nodes: [], effects: [], absent } })[1]).toBe(
-    'variant mute | data: votes; blames any node; no send vote to b or c in #2 to #9',
-  );
+  const absent = { kind: 'send', nodes: ['a'], types: ['vote'], to: ['b', 'c'], due: { from: 2, to: 9 } } as const;
+  expect(
+    linesOf('variant mute', { violation: { rule: 'votes', nodes: [...'abcdefgh'], effects: [], absent } })[1],
+  ).toBe('variant mute | data: votes; blames a, b, c, d, e, f and 2 more; no send vote to b or c at a in #2 to #9');
 });
 
 test('the lines of one program can be read back, whatever its sentences contain', () => {

@@ -38,9 +38,14 @@ export function causeLines(label: string, failure: Pick<Failure, 'because' | 'co
 const VALUE_MAX = 100;
 const showJson = (value: unknown): string => shorten(JSON.stringify(value) ?? 'nothing', VALUE_MAX);
 
+/** A violation may blame every node of a large world. */
+const NODES_MAX = 6;
+const showNodes = (nodes: readonly string[]): string =>
+  nodes.slice(0, NODES_MAX).join(', ') + (nodes.length > NODES_MAX ? ` and ${nodes.length - NODES_MAX} more` : '');
+
 /** "one-vote; blames s1; send.term in #12 is 3; expected {"atMost":2}" */
-export function dataWords({ rule, nodes, subject, absent }: ViolationData): string {
-  const parts = [rule, `blames ${nodes.join(', ') || 'any node'}`];
+function dataWords({ rule, nodes, subject, absent }: ViolationData): string {
+  const parts = [rule, `blames ${showNodes(nodes)}`];
   if (subject !== undefined) {
     const { kind, ref, path, value, expected } = subject;
     const field = path.map((key) => `.${key}`).join('');
@@ -50,9 +55,9 @@ export function dataWords({ rule, nodes, subject, absent }: ViolationData): stri
   if (absent !== undefined) {
     const { kind, pattern, types, to, due } = absent;
     const what = pattern === undefined ? types?.join(' or ') : showJson(pattern);
-    parts.push(
-      ['no', kind, what, to && `to ${to.join(' or ')}`, `in #${due.from} to #${due.to}`].filter(Boolean).join(' '),
-    );
+    const where = absent.nodes.length > 0 && `at ${showNodes(absent.nodes)}`;
+    const receivers = to && `to ${to.join(' or ')}`;
+    parts.push(['no', kind, what, receivers, where, `in #${due.from} to #${due.to}`].filter(Boolean).join(' '));
   }
   return parts.join('; ');
 }

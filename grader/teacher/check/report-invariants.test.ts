@@ -46,10 +46,10 @@ const about = (subject: Partial<NonNullable<ViolationData['subject']>>, nodes = 
 });
 
 const waitingFor = (...nodes: string[]): Partial<Counterexample> => ({
-  violation: { rule: 'a-rule', nodes, effects: [], absent: { kind: 'output', due: { from: 0, to: 1 } } },
+  violation: { rule: 'a-rule', nodes, effects: [], absent: { kind: 'output', nodes, due: { from: 0, to: 1 } } },
 });
 
-test("a wait may blame the student's node, or any node", () => {
+test("a wait may blame the student's node, or none", () => {
   expect(untruthsIn({ ...sound, ...waitingFor('a') })).toEqual([]);
   expect(untruthsIn({ ...sound, ...waitingFor() })).toEqual([]);
 });

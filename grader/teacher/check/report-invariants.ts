@@ -35,7 +35,7 @@ const sentencesOf = ({ rule, because, wait, diagnosis, cause }: Counterexample):
   [rule, because, wait?.duty, wait?.instead, diagnosis, cause].filter((it) => typeof it === 'string');
 
 /** A violation says what it is about, and the run bears that out. */
-export function unsoundData({ violation, nodes: all, played = [] }: Counterexample): string[] {
+function unsoundData({ violation, nodes: all, played = [] }: Counterexample): string[] {
   if (!violation?.rule) return [];
   const { rule, nodes, subject, absent } = violation;
   const problem = (text: string) => [`its violation of ${rule} ${text}`];

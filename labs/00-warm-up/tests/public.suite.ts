@@ -1,5 +1,5 @@
 /** The public tests. `npx lockstep grade 00` runs these and a few hidden ones. */
-import { type Fault, filters, type MessageFilter, maybe, propertyTest, script, type Test } from '#course';
+import { type Fault, filters, maybe, propertyTest, script, type Test } from '#course';
 import * as warmUp from './index.ts';
 
 const { answered, anyTicketBut, anyWorld, asks, GRACE, gives, partA, partB, reports, scriptedD, world } = warmUp;
@@ -91,7 +91,7 @@ const lossyStorm = partB.storm({
       filters: [
         ...maybe(draw, 'loss', [drop({ chance: draw.between(0.1, 0.3, 'loss') })]),
         ...maybe(draw, 'copies', [duplicate({ chance: 0.2 }, [0, 400])]),
-        ...maybe<MessageFilter>(draw, 'order', [{ chance: 0.2, then: { kind: 'reorder', by: [10, 120] } }]),
+        ...maybe(draw, 'order', [filters.reorder({ chance: 0.2 }, [10, 120])]),
       ],
       faults: maybe(
         draw,

@@ -3,7 +3,7 @@
  * same rules with more schedules.
  */
 
-import { propertyTest, script, type Test } from '#course';
+import { filters, propertyTest, script, type Test } from '#course';
 import * as gossip from './index.ts';
 
 const { expect, heal, hold, never, wait } = script;
@@ -65,7 +65,7 @@ const gentleMail = gossip.partA.storm({
       nodes: gossip.withClocks(draw, gossip.sites(nodes)),
       network: {
         delay: [slow, 10 * slow],
-        filters: [{ chance: 0.3, then: { kind: 'reorder', by: [10 * slow, 100 * slow] } }],
+        filters: [filters.reorder({ chance: 0.3 }, [10 * slow, 100 * slow])],
       },
       faults: [0, 1, 2].map((i) => ({
         kind: 'pause' as const,

@@ -1,5 +1,5 @@
 /**
- * What the played servers do in replication, although some designs never would. `liberty-scenarios.ts` tries each.
+ * What the played servers do in replication, although some designs never would. `scenarios/liberties.ts` tries each.
  * Lab 07 uses them too.
  */
 import { type Liberty, type NodeId, type Rule, typed } from '#course';

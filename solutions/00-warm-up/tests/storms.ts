@@ -159,7 +159,7 @@ export const crashStorm = warmUp.partD.storm({
         filters: [
           ...maybe(draw, 'loss', [drop({ chance: 0.15 })]),
           ...maybe(draw, 'copies', [duplicate({ chance: 0.15 }, [0, 300])]),
-          ...maybe<MessageFilter>(draw, 'order', [{ chance: 0.15, then: { kind: 'reorder', by: [10, 200] } }]),
+          ...maybe(draw, 'order', [filters.reorder({ chance: 0.15 }, [10, 200])]),
         ],
         faults: [0, 1, 2, 3].map((i) => ({
           kind: 'crash',

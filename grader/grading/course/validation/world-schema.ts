@@ -203,7 +203,6 @@ const watch = byKind<Watch>('something to wait for, such as an output', {
 
 const blame = {
   blames: optional(either('a list of nodes or a function', (value) => (typeof value === 'function' ? func : nodeIds))),
-  blamesPeers: optional(flag),
 };
 const waiting = { what: watch, within: ms };
 const description = satisfying('a sentence, or a described violation', isDescription);

@@ -5,10 +5,10 @@ import type { Blame } from '../../../engine/trace/awaited.ts';
 import { refOf } from '../../../engine/trace/events.ts';
 import type { Evidence } from '../../../engine/trace/violation.ts';
 import { type Protocol, roleOf, withReference } from '../../course/suite.ts';
-import { blamedNodes, blamelessNodes } from './blame.ts';
+import { blamedNodes, isLocal, studentNodes } from './blame.ts';
 import { locateViolation } from './locate-violation.ts';
 
-test("played nodes, given services and the solution's nodes are blameless, but hosts are not", () => {
+test("played nodes, given services and the solution's nodes are not the student's, but hosts are", () => {
   const roles = {
     own: roleOf('Own', {}),
     played: roleOf('Played', { isPlayed: true }),
@@ -20,13 +20,24 @@ test("played nodes, given services and the solution's nodes are blameless, but h
   const protocol: Protocol = withReference({ id: 'all', message: roles.own.request, roles }, 'solved');
   const plans = Object.keys(roles).map((role) => ({ id: role, role }));
   const given = ['played.ts', 'service.ts', 'host.ts'];
-  expect(blamelessNodes(plans, protocol, { given })).toEqual(['played', 'solved', 'service']);
+  expect(studentNodes(plans, protocol, { given })).toEqual(['own', 'host', 'member']);
 });
 
-function blamed(run: Run, evidence: Evidence, blameless: readonly string[] = [], since?: number) {
+const everyone = ['a', 'b', 'c', 'd', 'e'];
+
+interface Case {
+  /** The nodes that run none of the student's code. */
+  readonly ours?: readonly string[];
+  /** For a wait: the event with which it begins. */
+  readonly since?: number;
+  readonly isLocal?: boolean;
+}
+
+function blamed(run: Run, evidence: Evidence, { ours = [], since, isLocal = true }: Case = {}) {
   const due = since === undefined ? undefined : { from: since, to: run.events.length - 1 };
   const located = locateViolation('a-rule', evidence, run.events, due);
-  return blamedNodes(evidence, located, due !== undefined, run.events, blameless);
+  const students = everyone.filter((node) => !ours.includes(node));
+  return blamedNodes(evidence, located, { events: run.events, students, isLocal, isWait: due !== undefined });
 }
 
 const waitOf = (nodes: readonly string[], blame: Blame = {}): Evidence => ({
@@ -45,59 +56,60 @@ const atD = chain.deliver(atC, 'd', [output('wrong')]);
 const later = chain.ask('d', null, [unsent('e', 4, 'dropped')]);
 const wrong = { facts: [refOf(atD, 1)] } as const;
 
-test('a violation blames the nodes that it is about, or those that the rule names, except for blameless ones', () => {
+test("only a rule about a node's own conduct is local", () => {
+  const classes = ['safety', 'convention', 'liveness', 'result', 'cost'] as const;
+  expect(classes.filter((it) => isLocal({ class: it }))).toEqual(['safety', 'convention']);
+  expect([isLocal({ class: 'safety', isGuarantee: true }), isLocal(null)]).toEqual([false, true]);
+});
+
+test("a local rule blames only the student's nodes that the violation is about, or that it names", () => {
   expect(blamed(chain, wrong)).toEqual(['d']);
   expect(blamed(chain, { ...wrong, blames: ['b', 'a'] })).toEqual(['b', 'a']);
-  expect(blamed(chain, { ...wrong, nodes: ['a', 'd'] }, ['d'])).toEqual(['a']);
+  expect(blamed(chain, { ...wrong, nodes: ['a', 'd'] }, { ours: ['d'] })).toEqual(['a']);
 });
 
-test("a wrong effect of a blameless node leads to the student's node whose message has caused it", () => {
-  expect(blamed(chain, wrong, ['d'])).toEqual(['c']);
-  expect(blamed(chain, wrong, ['b', 'c', 'd'])).toEqual(['a']);
-  expect(blamed(chain, wrong, ['a', 'b', 'c', 'd'])).toEqual([]);
+test("a wrong effect of our own node leads first to the student's node whose message has caused it", () => {
+  expect(blamed(chain, wrong, { ours: ['d'] })).toEqual(['c', 'a', 'b', 'e']);
+  expect(blamed(chain, wrong, { ours: ['c', 'd'] })).toEqual(['b', 'a', 'e']);
+  expect(blamed(chain, wrong, { ours: everyone })).toEqual([]);
 });
 
-test('`blamesPeers` adds the senders behind the cited facts, and no others', () => {
-  expect(blamed(chain, { ...wrong, blamesPeers: true })).toEqual(['d', 'c']);
-  expect(blamed(chain, { facts: [refOf(atB, 1), refOf(atD, 1)], blamesPeers: true })).toEqual(['d', 'a', 'c']);
+test('any other rule also blames the senders behind the cited facts, and then the rest', () => {
+  expect(blamed(chain, wrong, { isLocal: false })).toEqual([...'dcabe']);
+  expect(blamed(chain, { facts: [refOf(atB, 1), refOf(atD, 1)] }, { isLocal: false })).toEqual([...'dacbe']);
 });
 
-test('in a wait, the peers are those of the wait, even if the messages to them are lost', () => {
-  const withPeers = waitOf(['d'], { blamesPeers: true });
-  expect(blamed(chain, waitOf(['d']), [], atA)).toEqual(['d']);
-  expect(blamed(chain, withPeers, [], atA)).toEqual(['d', 'c', 'e']);
-  expect(blamed(chain, withPeers, [], atD)).toEqual(['d', 'c', 'e']);
-  expect(blamed(chain, withPeers, [], later)).toEqual(['d', 'e']);
+test('in a wait, the peers of that wait come next, even if the messages to them are lost', () => {
+  expect(blamed(chain, waitOf(['d']), { since: atA })).toEqual([...'dceab']);
+  expect(blamed(chain, waitOf(['d']), { since: later })).toEqual([...'deabc']);
+  expect(blamed(chain, waitOf(['d'], { blames: ['a'] }), { since: atA })).toEqual([...'abcde']);
 });
 
-test("a wait for a blameless node blames the nearest of the student's nodes", () => {
-  expect(blamed(chain, waitOf(['d']), ['c', 'd', 'e'], atA)).toEqual(['b']);
-  expect(blamed(chain, waitOf(['e']), ['e'], atA)).toEqual(['d']);
-  expect(blamed(chain, waitOf(['a']), ['a'], later)).toEqual([]);
+test("a wait for our own node blames the nearest of the student's nodes first", () => {
+  expect(blamed(chain, waitOf(['d']), { ours: ['c', 'd', 'e'], since: atA })).toEqual(['b', 'a']);
+  expect(blamed(chain, waitOf(['e']), { ours: ['e'], since: atA })).toEqual([...'dabc']);
 });
 
-test('a wait that any node could end stays one', () => {
-  expect(blamed(chain, waitOf([], { blamesPeers: true }), [], atA)).toEqual([]);
-});
-
-test('in any run, it blames every other node that the rule names, never a blameless one, and none twice', () => {
-  const nodes = ['a', 'b', 'c', 'd', 'e'];
+test("in any run, it begins with the named nodes, and omits one of the student's only for a local rule", () => {
   for (let seed = 0; seed < 300; seed++) {
     const draw = drawFrom(seed);
-    const some = (name: string) => nodes.filter((node) => draw.chance(name, node) < 0.4);
-    const hops = Array.from({ length: 8 }, (_, index) => draw.pick(nodes, 'hop', index));
+    const some = (name: string) => everyone.filter((node) => draw.chance(name, node) < 0.4);
+    const hops = Array.from({ length: 8 }, (_, index) => draw.pick(everyone, 'hop', index));
     const run = new Run();
     let last = run.ask('a', null, [send(hops[0] ?? 'a', 0)]);
     for (const [index, node] of hops.entries()) last = run.deliver(last, node, [send(hops[index + 1] ?? 'a', 0)]);
-    const named = some('named');
-    const blameless = some('blameless');
-    const blame = { blames: named, blamesPeers: draw.chance('peers') < 0.5 };
+    const blames = some('named');
+    const ours = some('ours');
+    const ofStudent = (nodes: readonly string[]) => nodes.filter((node) => !ours.includes(node));
+    const named = ofStudent(blames);
+    const evidence = { facts: [refOf(last, 1)], blames } as const;
     for (const found of [
-      blamed(run, { facts: [refOf(last, 1)], ...blame }, blameless),
-      blamed(run, waitOf(['a'], blame), blameless, 3),
+      blamed(run, evidence, { ours, isLocal: false }),
+      blamed(run, waitOf(['a'], { blames }), { ours, since: 3 }),
     ]) {
-      expect(found).toEqual([...new Set(found)].filter((node) => !blameless.includes(node)));
-      expect(found).toEqual(expect.arrayContaining(named.filter((node) => !blameless.includes(node))));
+      expect(found.slice(0, named.length)).toEqual(named);
+      expect(found.toSorted()).toEqual(ofStudent(everyone));
     }
+    expect(blamed(run, evidence, { ours }).toSorted()).toEqual(named.length > 0 ? named : ofStudent(everyone));
   }
 });

@@ -35,6 +35,13 @@ test('in a whole handler it finds the effect that matches, and reads the field f
   expect(locate({ facts: [handler], subject: { kind: 'write', path: ['value'] } }).subject?.value).toBe(2);
 });
 
+test('of equal messages it finds the one to the receiver that the rule names', () => {
+  const heartbeats = new Run();
+  const beat = heartbeats.ask('a', null, [send('b', 'beat'), send('c', 'beat')]);
+  const evidence = { facts: [refOf(beat, 0)], subject: { kind: 'send', matching: 'beat', to: 'c' } } as const;
+  expect(locateViolation('a-rule', evidence, heartbeats.events).subject?.ref).toBe(refOf(beat, 2));
+});
+
 test('the subject may be in another fact, and then its node is to blame unless the rule names others', () => {
   const evidence = { facts: [refOf(answered, 0)], subject: { kind: 'send', in: refOf(asked, 3) } } as const;
   expect(locate(evidence)).toMatchObject({ nodes: ['a'], subject: { ref: refOf(asked, 3) } });

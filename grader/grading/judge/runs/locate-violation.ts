@@ -6,6 +6,7 @@ import {
   type HandlerEvent,
   type Ref,
   refOf,
+  type TraceEffect,
   type TraceEvent,
 } from '../../../engine/trace/events.ts';
 import type { Evidence, Subject } from '../../../engine/trace/violation.ts';
@@ -31,12 +32,13 @@ export function locateViolation(
   const node: NodeId | undefined = subject?.node ?? (lastEvent && 'node' in lastEvent ? lastEvent.node : undefined);
   const refs = [...facts, ...(evidence.effects ?? []), ...(subject ? [subject.ref] : [])];
   const [from, to] = evidence.due ?? [last, last];
+  const nodes = evidence.nodes ?? (node === undefined ? [] : [node]);
   return asJson({
     rule,
-    nodes: evidence.nodes ?? (node === undefined ? [] : [node]),
+    nodes,
     effects: [...new Set(refs)].filter((ref) => effectAt(ref, events) !== undefined).sort((a, b) => a - b),
     subject,
-    absent: absent && { ...absent, due: due ?? { from: eventOf(from), to: eventOf(to) } },
+    absent: absent && { ...absent, nodes, due: due ?? { from: eventOf(from), to: eventOf(to) } },
   });
 }
 
@@ -76,11 +78,13 @@ function statusAfter(n: number, events: readonly TraceEvent[]): Found | undefine
   return value === undefined ? undefined : { node, ref: refOf(n, 0), value };
 }
 
-function effectIn({ kind, matching }: Subject, ref: Ref, events: readonly TraceEvent[]): Found | undefined {
+function effectIn({ kind, matching, to }: Subject, ref: Ref, events: readonly TraceEvent[]): Found | undefined {
   const handler = handlerAt(ref, events);
   if (handler === undefined) return undefined;
+  const fits = (effect: TraceEffect) =>
+    effect.kind === kind && (effect.kind !== 'send' || effect.to === (to ?? effect.to));
   const candidates = handler.effects.flatMap((effect, index) =>
-    effect.kind === kind ? { node: handler.node, ref: refOf(handler.n, index + 1), value: valueOfEffect(effect) } : [],
+    fits(effect) ? { node: handler.node, ref: refOf(handler.n, index + 1), value: valueOfEffect(effect) } : [],
   );
   if (effectOf(ref) !== 0) return candidates.find((it) => it.ref === ref);
   return candidates.find(({ value }) => matching === undefined || matchesPattern(matching, value));

@@ -24,6 +24,7 @@ const delivers = (node: string, id: string, origin: string) =>
 const countsOwn = (nth: number) =>
   expect(
     sendsMatching({
+      from: 'p2',
       type: 'broadcast',
       where: ({ after }) => [`0,${nth - 1},0`, `0,${nth},0`].includes(String(after)),
     }),

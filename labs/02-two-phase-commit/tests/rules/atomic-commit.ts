@@ -20,7 +20,6 @@ import {
   coordinatorIn,
   done,
   newsIn,
-  ownNodesIn,
   type Tx,
   type Work,
 } from './ledger.ts';
@@ -33,8 +32,6 @@ interface Agreement {
   /** The first decision of each transaction. */
   readonly first: ByTx<{ readonly node: NodeId; readonly outcome: Outcome; readonly ref: Ref }>;
   readonly coordinator: NodeId;
-  /** The nodes that the test does not play. */
-  readonly ownNodes: readonly NodeId[];
   exercised: boolean;
 }
 
@@ -42,12 +39,6 @@ const disagrees = violationKind(
   ({ node, tx, outcome, first }: AboutTx & { outcome: Outcome; first: { node: NodeId; outcome: Outcome } }) =>
     `${first.node} has ${done(first.outcome)} ${showName(tx)}, but ${node} has ${done(outcome)} it.`,
 );
-
-/** The two that disagree, and the coordinator. If the test plays them all, one of the student's nodes misled them. */
-function blamed({ coordinator, ownNodes }: Agreement, first: NodeId, second: NodeId): readonly NodeId[] {
-  const suspects = ownNodes.filter((node) => node === coordinator || node === first || node === second);
-  return suspects.length > 0 ? suspects : ownNodes;
-}
 
 /** Decisions of crashed processes count too, because what they told the application cannot be taken back. */
 export const ac1Agreement = property<Agreement>({
@@ -61,12 +52,7 @@ export const ac1Agreement = property<Agreement>({
   kind: 'always',
   goal: 'a transaction is decided at one process and then at another',
   exercised: ({ exercised }) => exercised,
-  initial: (context) => ({
-    first: {},
-    coordinator: coordinatorIn(context),
-    ownNodes: ownNodesIn(context),
-    exercised: false,
-  }),
+  initial: (context) => ({ first: {}, coordinator: coordinatorIn(context), exercised: false }),
   on: {
     output(state, fact) {
       const { node, ref } = fact;
@@ -79,7 +65,8 @@ export const ac1Agreement = property<Agreement>({
         {
           facts: [first.ref, ref],
           subject: { kind: 'output', path: ['outcome'], expected: { is: first.outcome } },
-          nodes: blamed(state, first.node, node),
+          nodes: [first.node, node],
+          blames: [state.coordinator, first.node, node],
         },
         disagrees({ node, tx, outcome, first }),
       );

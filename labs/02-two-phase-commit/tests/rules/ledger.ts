@@ -36,9 +36,6 @@ export const delayIn = (context: PropertyContext<CommitTypes>): number => 1000 *
 export const deltas = (count: number, delay: number): string => `${count}Δ (${Math.round(count * delay) / 1000} ms)`;
 export const coordinatorIn = (context: PropertyContext<CommitTypes>): NodeId =>
   optionsOf(context)[0]?.coordinator ?? '';
-/** The nodes that the test does not play. Only played ones have `PlayedOptions`. */
-export const ownNodesIn = (context: PropertyContext<CommitTypes>): NodeId[] =>
-  context.nodes.filter((node) => !('lockedAt' in optionsAt(context, node)));
 /** Each participant's initial balances. */
 export const openingIn = (context: PropertyContext<CommitTypes>): { [node: NodeId]: Balances } =>
   Object.fromEntries(optionsOf(context).map(({ accounts }, i) => [context.nodes[i] ?? '', { ...accounts }]));

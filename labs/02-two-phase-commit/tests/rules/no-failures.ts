@@ -13,8 +13,8 @@ interface NoFailures {
   readonly late: ByTx<{ readonly work: Work; readonly at: number; readonly ref: Ref }>;
   /** Account → when a transaction last touched it, µs. */
   readonly wanted: { [account: string]: number };
-  /** When each node first committed it, µs. */
-  readonly committed: ByTx<{ [node: NodeId]: number }>;
+  /** When each node first committed it (µs), and with which output. */
+  readonly committed: ByTx<{ [node: NodeId]: { readonly at: number; readonly ref: Ref } }>;
   readonly coordinator: NodeId;
   /** Δ, µs */
   readonly delay: number;
@@ -59,7 +59,7 @@ const noFailures: Fold<NoFailures, CommitTypes> = {
     },
     output(state, fact) {
       const { tx, outcome } = fact.value;
-      if (outcome === 'commit') entry(entry(state.committed, tx, {}), fact.node, fact.at);
+      if (outcome === 'commit') entry(entry(state.committed, tx, {}), fact.node, { at: fact.at, ref: fact.ref });
       return state;
     },
   },
@@ -69,14 +69,17 @@ const noFailures: Fold<NoFailures, CommitTypes> = {
 function tooSlow(state: NoFailures, isTooLong: (time: number) => boolean, words: string): Overdue | undefined {
   const { late, committed, coordinator, delay } = state;
   for (const [tx, { work, at, ref }] of Object.entries(late)) {
-    const timeAt = (node: NodeId) => ((own(committed, tx)?.[node] ?? Infinity) - at) / delay;
+    const commitAt = (node: NodeId) => own(committed, tx)?.[node];
+    const timeAt = (node: NodeId) => ((commitAt(node)?.at ?? Infinity) - at) / delay;
     const slow = [coordinator, ...writersOf(work)].filter((node) => isTooLong(timeAt(node)));
     if (slow.length === 0) continue;
     const because =
       `Transaction ${showValue(tx)} began long after the last fault, on accounts that no other transaction needs, ` +
       `but ${slow.join(', ')} ${words}.`;
     const absent = { kind: 'output', pattern: { tx, outcome: 'commit' } } as const;
-    return new Overdue({ nodes: slow, must: `commit ${showName(tx)}`, absent, since: ref }, because);
+    const commits = slow.flatMap((node) => commitAt(node)?.ref ?? []);
+    const ended = commits.length > 0 && { until: Math.min(...commits) };
+    return new Overdue({ nodes: slow, must: `commit ${showName(tx)}`, absent, since: ref, ...ended }, because);
   }
   return undefined;
 }

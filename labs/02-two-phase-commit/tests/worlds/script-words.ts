@@ -47,7 +47,7 @@ export const expectDecided = (
   nodes.map((node) => {
     const limit = `${delays}Δ (${delays * delay} ms)`;
     const sentence = `${why}, but ${node} did not report the ${outcome ?? 'outcome'} of ${tx} within ${limit}.`;
-    return expect(decides(node, tx, outcome), delays * delay, sentence, { blamesPeers: true });
+    return expect(decides(node, tx, outcome), delays * delay, sentence);
   });
 
 /** A precondition: the test needs a commit before it can start. */

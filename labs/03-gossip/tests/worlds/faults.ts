@@ -47,7 +47,7 @@ export function faulty(draw: Draw, plan: Omit<WorldPlan, 'network'>, mix: FaultM
   const networkFaults: MessageFilter[] = [
     filters.drop({ chance: has('loss') ? draw.between(0.05, 0.3, 'loss') : 0 }),
     filters.duplicate({ chance: has('doubles') ? 0.1 : 0 }, [0, 8 * period]),
-    { chance: has('overtaking') ? 0.1 : 0, then: { kind: 'reorder', by: [period / 2, 10 * period] } },
+    filters.reorder({ chance: has('overtaking') ? 0.1 : 0 }, [period / 2, 10 * period]),
   ];
   // A status is read only after a handler, and a site's last one may be a whole cycle ago, so wake it before observing
   // it.

@@ -192,10 +192,6 @@ interface Claim {
 const says = ({ node, to, value }: Claim): string =>
   to === undefined ? `${node} learns ${showName(value)}` : `${node} tells ${to} that ${showName(value)} was chosen`;
 
-const contradictsAnnouncement = violationKind(
-  (it: Claim & { announced: string }) =>
-    `${says(it)}, but ${showName(it.announced)} was announced earlier, when only half had accepted it.`,
-);
 const contradictsChoice = violationKind(
   (it: Claim & { chosen: Proposal }) =>
     `${says(it)}, but ${showName(it.chosen.value)} was chosen with number ${it.chosen.n}.`,
@@ -214,7 +210,10 @@ function unchosen(state: Learning, ref: Ref, claim: Claim): Violation | undefine
     subject: { kind: claim.to === undefined ? 'output' : 'send', path: ['value'], expected: { is: earlier.value } },
   });
   if (early !== null && early.value !== value)
-    return new Violation(insteadOf(early), contradictsAnnouncement({ ...claim, announced: early.value }));
+    return new Violation(
+      insteadOf(early),
+      `${says(claim)}, but ${showName(early.value)} was announced earlier, when only half had accepted it.`,
+    );
   if (own(values, value)) return undefined;
   if (chosen !== null) return new Violation(insteadOf(chosen), contradictsChoice({ ...claim, chosen }));
   if (acceptedByHalf(state).includes(value)) {

@@ -99,7 +99,6 @@ function nothingLearned(state: Progress): Overdue | undefined {
   return new Overdue(
     {
       nodes: learners,
-      blamesPeers: true,
       must: 'learn the chosen value',
       absent: learningOf(chosen.value),
       since: chosen.ref,

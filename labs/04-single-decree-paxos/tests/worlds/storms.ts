@@ -117,7 +117,7 @@ export function rough(draw: Draw, who: Company, more: Rough): PlannedWorld {
 export const lossy = (draw: Draw, delta: number, has: (kind: string) => boolean): MessageFilter[] => [
   ...(has('loss') ? [filters.drop({ chance: draw.between(0.02, 0.2, 'loss') })] : []),
   ...(has('copies') ? [filters.duplicate({ chance: 0.1 }, [0, 15 * delta])] : []),
-  ...(has('late') ? [{ chance: 0.15, then: { kind: 'reorder', by: [delta / 2, 12 * delta] } } as const] : []),
+  ...(has('late') ? [filters.reorder({ chance: 0.15 }, [delta / 2, 12 * delta])] : []),
 ];
 
 /** `count` values, in all the forms that the handout promises. One in ten repeats another. */

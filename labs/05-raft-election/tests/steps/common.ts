@@ -77,7 +77,7 @@ export const timesOut = (term: number, role: Role = 'candidate'): Script => [
   role === 'candidate' ? raft.asksForVotes(term) : raft.asksForVotes(term + 1, 'preVote'),
 ];
 
-export const wins = (term = 1, voters = ['p1']): Script => [
+export const expectWin = (term = 1, voters = ['p1']): Script => [
   timesOut(term),
   voters.map((voter) => says(voter, voteReply(term))),
   shows({ role: 'leader', leader: 's1' }, `With its own, s1 had ${voters.length + 1} votes, which is a majority`),

@@ -4,6 +4,7 @@ import * as raft from '../index.ts';
 import {
   check,
   expectSent,
+  expectWin,
   five,
   fixed,
   follows,
@@ -21,7 +22,6 @@ import {
   standsAfter,
   TIMEOUT,
   timesOut,
-  wins,
 } from './common.ts';
 
 const { expect, never, sends, wait } = script;
@@ -158,7 +158,7 @@ const stickWithLeader = lessonStep('D3', 'Stick with a live leader', 'server.ts'
     refusesPreVote('A heartbeat had just arrived'),
   ]),
   check('Forgetting the leader itself', checking, [
-    wins(),
+    expectWin(),
     ignoresCandidate('s1 was the leader'),
     refusesPreVote('s1 was the leader'),
   ]),
@@ -185,7 +185,7 @@ const stickWithLeader = lessonStep('D3', 'Stick with a live leader', 'server.ts'
 
 const resigns = (why: string): Instruction =>
   shows({ role: 'follower', leader: null }, `${why} for two timeouts`, 2 * TIMEOUT + SOON);
-const neverAnswered = [wins(), resigns('The leader s1 got no reply')];
+const neverAnswered = [expectWin(), resigns('The leader s1 got no reply')];
 
 const checkTheQuorum = lessonStep('D4', 'Check the quorum', 'server.ts', [
   check(
@@ -195,9 +195,9 @@ const checkTheQuorum = lessonStep('D4', 'Check the quorum', 'server.ts', [
     [raft.statusAgrees],
   ),
   check('Clearing the vote when stepping down', checking, neverAnswered, [raft.followsFigure2]),
-  check('Who has answered?', checking, [wins(), nextHeartbeat, keepsLeading(2.5 * TIMEOUT)]),
+  check('Who has answered?', checking, [expectWin(), nextHeartbeat, keepsLeading(2.5 * TIMEOUT)]),
   check('Counting old replies', checking, [
-    wins(),
+    expectWin(),
     nextHeartbeat,
     keepsLeading(1.5 * TIMEOUT),
     resigns('After some replies, the leader s1 got none'),
@@ -205,11 +205,14 @@ const checkTheQuorum = lessonStep('D4', 'Check the quorum', 'server.ts', [
   check(
     'Who has answered?',
     { ...checking, size: 4, term: 5 },
-    [wins(6, ['p1', 'p2']), times(10, () => [says('p1', appendReply(6)), says('p2', appendReply(5), TIMEOUT / 4)])],
+    [
+      expectWin(6, ['p1', 'p2']),
+      times(10, () => [says('p1', appendReply(6)), says('p2', appendReply(5), TIMEOUT / 4)]),
+    ],
     [raft.checkQuorum],
   ),
   check('Checking after stepping down', checking, [
-    wins(),
+    expectWin(),
     wait(TIMEOUT / 2),
     says('p2', heartbeat(2), TIMEOUT / 2 + SOON),
     refuses('p1', 3, 'The last heartbeat of the new leader was less than electionTimeoutMin old'),

@@ -5,6 +5,7 @@ import {
   AT_ONCE,
   check,
   expectSent,
+  expectWin,
   firstVote,
   fixed,
   hasVoted,
@@ -19,7 +20,6 @@ import {
   shows,
   standsAfter,
   TIMEOUT,
-  wins,
 } from './common.ts';
 
 const { expect, never, sends, wait } = script;
@@ -43,7 +43,7 @@ const emptyHeartbeat = { term: 6, prevLogIndex: 0, prevLogTerm: 0, leaderCommit:
 // Until B3, a leader's election timer may still run, so these checks end before it would fire.
 const sendHeartbeats = lessonStep('B2', 'Send heartbeats', 'server.ts', [
   check('The first heartbeat', { term: 5 }, [
-    wins(6),
+    expectWin(6),
     ['p1', 'p2'].map((peer) =>
       expectSent(
         peer,
@@ -54,7 +54,7 @@ const sendHeartbeats = lessonStep('B2', 'Send heartbeats', 'server.ts', [
     never(heartbeatTo('s1'), AT_ONCE, 's1 sent a heartbeat to itself, and not only to its peers.'),
   ]),
   check('Setting the heartbeat timer only once', {}, [
-    wins(),
+    expectWin(),
     times(4, () =>
       ['p1', 'p2'].map((peer) =>
         expect(
@@ -68,7 +68,7 @@ const sendHeartbeats = lessonStep('B2', 'Send heartbeats', 'server.ts', [
   check(
     'Sending too many heartbeats',
     {},
-    [wins(), times(15, () => [nextHeartbeat, says('p1', appendReply(1))])],
+    [expectWin(), times(15, () => [nextHeartbeat, says('p1', appendReply(1))])],
     [raft.fewMessages],
   ),
 ]);
@@ -97,7 +97,7 @@ const resetTheTimer = lessonStep('B3', 'Reset the election timer', 'server.ts', 
     keepsTimer(requestVote(5), 'a request that it had to refuse'),
   ),
   check('Leaving the election timer running on the leader', fixed, [
-    wins(),
+    expectWin(),
     nextHeartbeat,
     keepsLeading(1.5 * TIMEOUT),
   ]),
@@ -105,7 +105,7 @@ const resetTheTimer = lessonStep('B3', 'Reset the election timer', 'server.ts', 
     never(becomes('s1', 'leader', 2), 3 * TIMEOUT, 's1 led a cluster of one, but timed out and started term 2.'),
   ]),
   check('Stepping down without switching timers', fixed, [
-    wins(),
+    expectWin(),
     nextHeartbeat,
     says('p1', appendReply(2, false)),
     shows({ role: 'follower', term: 2, leader: null }, 'The leader s1 received a reply from term 2'),

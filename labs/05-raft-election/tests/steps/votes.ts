@@ -5,6 +5,7 @@ import {
   AT_ONCE,
   check,
   expectSent,
+  expectWin,
   firstVote,
   five,
   follows,
@@ -20,7 +21,6 @@ import {
   shows,
   TIMEOUT,
   timesOut,
-  wins,
 } from './common.ts';
 
 const { reboot, expect, never, sends, wait, status } = script;
@@ -206,9 +206,9 @@ const stand = lessonStep('A5', 'Stand', 'server.ts', [
 const stillCandidate = (why: string): Instruction => keeps({ role: 'candidate' }, why);
 
 const win = lessonStep('A6', 'Win', 'server.ts', [
-  ...[3, 2].map((size) => check('What is a majority?', { size }, wins(), [raft.electedByMajority])),
-  check('What is a majority?', { size: 7 }, wins(1, ['p1', 'p2', 'p3']), [raft.electedByMajority]),
-  ...[4, 5].map((size) => check('What is a majority?', { size }, wins(1, ['p1', 'p2']), [raft.electedByMajority])),
+  ...[3, 2].map((size) => check('What is a majority?', { size }, expectWin(), [raft.electedByMajority])),
+  check('What is a majority?', { size: 7 }, expectWin(1, ['p1', 'p2', 'p3']), [raft.electedByMajority]),
+  ...[4, 5].map((size) => check('What is a majority?', { size }, expectWin(1, ['p1', 'p2']), [raft.electedByMajority])),
   check(
     'Counting refusals',
     {},
@@ -235,7 +235,7 @@ const win = lessonStep('A6', 'Win', 'server.ts', [
   check(
     'Counting a vote from an election that is over',
     five,
-    [timesOut(1), says('p3', voteReply(1)), wins(2, ['p1', 'p2'])],
+    [timesOut(1), says('p3', voteReply(1)), expectWin(2, ['p1', 'p2'])],
     [raft.electedByMajority],
   ),
   check('Counting a vote from an election that is over', {}, [
@@ -251,7 +251,7 @@ const win = lessonStep('A6', 'Win', 'server.ts', [
       LATER,
     ),
   ]),
-  check('Stepping down', {}, [wins(), follows('p2', 2)]),
+  check('Stepping down', {}, [expectWin(), follows('p2', 2)]),
 ]);
 
 export const checksOfA = [boot, compareTerms, vote, follow, stand, win].flat();

@@ -1,11 +1,11 @@
-/** The scenarios that try the liberties of `liberties.ts`, or give a program the occasion to take them. */
+/** The scenarios that try the liberties of `../liberties.ts`, or give a program the occasion to take them. */
 import { type NodePlan, type Rule, type Script, script, type Test, times } from '#course';
 import * as raft from '#lab/shared/raft';
 import type { part } from '../parts.ts';
 import { readConfirmed } from '../rules/replies.ts';
-import { INTERVAL, reliable, servers } from './clusters.ts';
-import { LARGE, ranges } from './domain.ts';
-import { withPlayedFollower } from './played-follower.ts';
+import { INTERVAL, reliable, servers } from '../worlds/clusters.ts';
+import { LARGE, ranges } from '../worlds/domain.ts';
+import { withPlayedFollower } from '../worlds/played-follower.ts';
 import {
   applies,
   asks,
@@ -21,7 +21,7 @@ import {
   REPAIR,
   read,
   scriptedLeader,
-} from './script-words.ts';
+} from '../worlds/script-words.ts';
 
 const { ask, heal, hold, isolate, may, reboot, wait } = script;
 

@@ -5,16 +5,16 @@ import {
   acknowledges,
   annPuts,
   answers,
-  applies,
   bobPuts,
   burst,
   check,
   cluster,
-  commits,
   entries,
+  expectAppliedIndex,
+  expectCommitted,
+  expectElected,
   isElected,
   leader,
-  leads,
   logEndsAt,
   logRules,
   noRules,
@@ -117,25 +117,25 @@ const applyRules = [raft.followerCommit, raft.appliedInOrder];
 
 export const appliesAsFollower = check('From leaderCommit to applied', withLog([]), applyRules, [
   leader.sendsEntries(0, 2, 1),
-  applies(1),
+  expectAppliedIndex(1),
   leader.sendsEntries(2, 3, 2),
-  applies(2),
+  expectAppliedIndex(2),
 ]);
 
 const apply = lessonStep('A2', 'Apply', 'server.ts', [
   appliesAsFollower,
   check('Applying only the last entry', withLog([]), applyRules, [
     leader.sendsEntries(0, 3, 3),
-    [1, 2, 3].map(applies),
+    [1, 2, 3].map(expectAppliedIndex),
   ]),
   check('Ignoring empty heartbeats', withLog([]), applyRules, [
     leader.sendsEntries(0, 1),
     leader.sendsEntries(1, 1, 1),
-    applies(1),
+    expectAppliedIndex(1),
   ]),
   check('Committing to the end of your log', withLog([1, 2, 2]), applyRules, [
     leader.sendsEntries(1, 1, 3),
-    applies(1),
+    expectAppliedIndex(1),
   ]),
   check('Committing to the end of your log', withLog([1, 2, 2]), applyRules, leader.sendsEntries(3, 3, 3)),
   check(
@@ -149,7 +149,7 @@ const apply = lessonStep('A2', 'Apply', 'server.ts', [
       leader.sendsEntries(4, 4, 3),
       reboot('s1'),
       leader.sendsEntries(4, 4, 4),
-      applies(4),
+      expectAppliedIndex(4),
     ],
   ),
 ]);
@@ -198,11 +198,11 @@ export const limitsRequests = check(
   'What a request contains',
   cluster(2, { term: 2, log: [1, 2], maxEntries: 2 }),
   sendRules,
-  [leads, burst(4), wait(INTERVAL)],
+  [expectElected, burst(4), wait(INTERVAL)],
 );
 
 export const resendsWithHeartbeats = check('Sending an entry only once', cluster(2), noRules, [
-  leads,
+  expectElected,
   hold({ to: 's2' }),
   expect(sendsMatching({ to: 's2', type: 'appendEntries' }), 2 * INTERVAL, 'The idle leader s1 sent s2 no heartbeat.'),
   tries('s1', annPuts),
@@ -212,7 +212,7 @@ export const resendsWithHeartbeats = check('Sending an entry only once', cluster
 
 const sendEntries = lessonStep('A4', 'Send entries', 'server.ts', [
   check('Getting the first entry out', cluster(3), noRules, [
-    leads,
+    expectElected,
     ask('s1', annPuts),
     ['s2', 's3'].map((to) =>
       expect(sendsCommandOf('ann', to), PATIENCE, `The leader s1 received a command, but did not send it to ${to}.`),
@@ -220,7 +220,7 @@ const sendEntries = lessonStep('A4', 'Send entries', 'server.ts', [
   ]),
   limitsRequests,
   check('Waiting for the next heartbeat', cluster(2), noRules, [
-    leads,
+    expectElected,
     ask('s1', annPuts),
     expect(sendsCommandOf('ann'), MOMENT, 'The idle leader s1 received a command, but did not send it at once.'),
   ]),
@@ -259,7 +259,7 @@ const leadsAgain = [
 ];
 
 export const continuesAtOnce = check('Continuing at once', cluster(2, { maxEntries: 1 }), noRules, [
-  leads,
+  expectElected,
   burst(2),
   expect(
     sendsCommandOf('c2'),
@@ -297,7 +297,7 @@ export const catchesUpAtOnce = check(
 
 const trackFollowers = lessonStep('A5', 'Track each follower', 'server.ts', [
   check('Moving forwards', cluster(3, { maxEntries: 1 }), sendRules, [
-    leads,
+    expectElected,
     tries('s1', annPuts),
     ask('s1', bobPuts),
     ['s2', 's3'].map((to) =>
@@ -305,7 +305,7 @@ const trackFollowers = lessonStep('A5', 'Track each follower', 'server.ts', [
     ),
   ]),
   check('Taking matchIndex from your own log', cluster(2, { maxEntries: 1 }), sendRules, [
-    leads,
+    expectElected,
     burst(4),
     expect(acknowledges('s2', 4), REPAIR, 's1 had four commands to send one by one, but s2 did not get them all.'),
   ]),
@@ -316,7 +316,7 @@ const trackFollowers = lessonStep('A5', 'Track each follower', 'server.ts', [
   ]),
   continuesAtOnce,
   catchesUpAtOnce,
-  check('Sending after every reply', cluster(2), [raft.messagesPerCommand], [leads, tries('s1', annPuts)]),
+  check('Sending after every reply', cluster(2), [raft.messagesPerCommand], [expectElected, tries('s1', annPuts)]),
   check(
     'Sending after every reply',
     withLog([1]),
@@ -353,8 +353,8 @@ const trackFollowers = lessonStep('A5', 'Track each follower', 'server.ts', [
 const commitRules = [raft.commitByMajority, raft.fullMajorityCommits, raft.appliedInOrder];
 
 export const commitsAlone = check('Counting only when a reply arrives', cluster(1), commitRules, [
-  leads,
-  commits(annPuts, 's1 is a majority by itself'),
+  expectElected,
+  expectCommitted(annPuts, 's1 is a majority by itself'),
 ]);
 
 const commit = lessonStep('A6', 'Commit', 'server.ts', [
@@ -364,7 +364,7 @@ const commit = lessonStep('A6', 'Commit', 'server.ts', [
     [raft.durableBeforeCommit],
     [
       crash('s3'),
-      leads,
+      expectElected,
       ask('s1', annPuts),
       expect(
         raft.applies('s1', annPuts),
@@ -376,7 +376,7 @@ const commit = lessonStep('A6', 'Commit', 'server.ts', [
   ),
   ...[4, 5].map((size) =>
     check('Finding the majority', cluster(size), commitRules, [
-      leads,
+      expectElected,
       hold({ from: ['s2', 's3', 's5'] }),
       ask('s1', annPuts),
       wait(INTERVAL + MOMENT),
@@ -393,13 +393,13 @@ const commit = lessonStep('A6', 'Commit', 'server.ts', [
     'Counting copies of an old entry',
     servers([{ term: 2, log: [1, 2], maxEntries: 1 }, {}], 1),
     [raft.ownTermCommit, ...commitRules],
-    [isElected('s1'), commits(annPuts, 's1 had two old entries and a new one, and could copy them all to s2')],
+    [isElected('s1'), expectCommitted(annPuts, 's1 had two old entries and a new one, and could copy them all to s2')],
   ),
   check('Sorting numbers as text', servers(Array(2).fill({ term: 1, log: entries(8) }), 1), commitRules, [
-    leads,
-    commits(annPuts, 's1 and s2 are a majority'),
+    expectElected,
+    expectCommitted(annPuts, 's1 and s2 are a majority'),
     burst(2),
-    commits(bobPuts, 's1 and s2 are still a majority beyond index 9'),
+    expectCommitted(bobPuts, 's1 and s2 are still a majority beyond index 9'),
   ]),
   check('Finding the majority', servers([{}], 4), commitRules, [leadsAgain, says('p2', success(3, 2))]),
 ]);

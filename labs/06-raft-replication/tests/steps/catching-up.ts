@@ -16,11 +16,11 @@ import {
   burst,
   check,
   cluster,
-  commits,
   entries,
+  expectCommitted,
+  expectElected,
   isElected,
   leader,
-  leads,
   noRules,
   refusal,
   sendRules,
@@ -85,7 +85,7 @@ const giveHints = lessonStep('B1', 'Give hints', 'server.ts', [
 
 const sendBatches = lessonStep('B2', 'Send batches', 'server.ts', [
   check('Knowing what is in flight', cluster(2), noRules, [
-    leads,
+    expectElected,
     hold({ from: 's2' }),
     ask('s1', annPuts),
     may(sendsCommandOf('ann'), MOMENT),
@@ -96,10 +96,10 @@ const sendBatches = lessonStep('B2', 'Send batches', 'server.ts', [
     'Knowing what is in flight',
     cluster(2),
     [raft.bytesPerCommand],
-    [leads, tries('s1', annPuts), burst(10), wait(MOMENT)],
+    [expectElected, tries('s1', annPuts), burst(10), wait(MOMENT)],
   ),
   check('Starting the next batch', cluster(3), noRules, [
-    leads,
+    expectElected,
     crash('s3'),
     burst(2),
     expect(sendsCommandOf('c2'), MOMENT, 's2 acknowledged a batch, but s1 did not send the waiting command at once.'),
@@ -112,7 +112,7 @@ const sendBatches = lessonStep('B2', 'Send batches', 'server.ts', [
     ),
   ]),
   check('Adding entries to a resent batch', cluster(2), noRules, [
-    leads,
+    expectElected,
     hold({ from: 's2' }),
     times(4, (i) => [ask('s1', put(`c${i + 1}`, 1, 'c')), wait(INTERVAL)]),
     ask('s1', annPuts),
@@ -129,14 +129,14 @@ const sendBatches = lessonStep('B2', 'Send batches', 'server.ts', [
     withHint('What stays from part A', it),
   ),
   check('Knowing what is in flight', servers([{}, {}], 1), sendRules, [
-    leads,
+    expectElected,
     hold({ to: 's2' }),
     burst(4),
     wait(MOMENT),
     raft.scriptedLeader('p1', 2, [2]).sendsEntries(0, 1),
     heal(),
-    leads,
-    commits(annPuts, 's1 lost its term with a batch in flight, and has won another'),
+    expectElected,
+    expectCommitted(annPuts, 's1 lost its term with a batch in flight, and has won another'),
   ]),
 ]);
 

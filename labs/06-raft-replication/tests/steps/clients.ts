@@ -9,9 +9,9 @@ import {
   check,
   cluster,
   cyReads,
+  expectElected,
   isElected,
   leader,
-  leads,
   noop,
   noRules,
   refusal,
@@ -32,7 +32,7 @@ const execute = lessonStep('C1', 'Execute', 'server.ts', [
     'Where the reply comes from',
     cluster(2),
     [raft.replyAfterApply],
-    [leads, gets('s1', bobPuts, 'ok'), gets('s1', annPuts, 'ok')],
+    [expectElected, gets('s1', bobPuts, 'ok'), gets('s1', annPuts, 'ok')],
   ),
   check(
     'Where the reply comes from',
@@ -41,7 +41,7 @@ const execute = lessonStep('C1', 'Execute', 'server.ts', [
     says('p1', raft.messagesOf(1, [1], undefined, noop).append(0, 1, 1)),
   ),
   check('The three operations', cluster(1), noRules, [
-    leads,
+    expectElected,
     gets('s1', annPuts, 'ok'),
     gets('s1', append('bob', 1, 'b'), 'ok'),
     valueIs('ab', 'ann put "a", and bob appended "b"'),
@@ -53,27 +53,27 @@ const execute = lessonStep('C1', 'Execute', 'server.ts', [
     valueIs('e', 'eve put "e", and fay wrote another key'),
   ]),
   check('Forgetting the initial value', cluster(1), noRules, [
-    leads,
+    expectElected,
     gets('s1', annAppends, 'ok'),
     valueIs('a', 'ann appended "a" to a new key'),
     gets('s1', cas('bob', 1, '', 'b', 'y'), 'ok'),
   ]),
   check('Using a plain object', cluster(1), noRules, [
-    leads,
+    expectElected,
     gets('s1', cas('ann', 1, '', 'a', '__proto__'), 'ok'),
     gets('s1', cas('bob', 1, 'a', 'b', '__proto__'), 'ok'),
   ]),
   check('Executing only on the leader', withSuccessor, noRules, [
-    leads,
+    expectElected,
     gets('s1', annAppends),
     failsOver,
     valueIs('a', 's2 applied ann’s append as a follower', 's2'),
   ]),
   check('Executing only on the leader', cluster(1), noRules, [
-    leads,
+    expectElected,
     gets('s1', annAppends),
     reboot('s1'),
-    leads,
+    expectElected,
     valueIs('a', 'ann appended "a" before s1 restarted'),
   ]),
   withHint('Where the reply comes from', appliesAsFollower),
@@ -81,26 +81,26 @@ const execute = lessonStep('C1', 'Execute', 'server.ts', [
 
 const keepSessions = lessonStep('C2', 'Keep sessions', 'server.ts', [
   check('Recognising a retry', cluster(1), noRules, [
-    leads,
+    expectElected,
     times(2, () => tries('s1', annAppends)),
     valueIs('a', 'ann appended "a", and retried with the same seq'),
     times(2, () => tries('s1', append('ann', 2, 'b'))),
     valueIs('ab', 'ann then appended "b", and retried that too'),
   ]),
   check('Not repeating the saved result', cluster(1), noRules, [
-    leads,
+    expectElected,
     gets('s1', cas('ann', 1, 'b', 'a'), 'failed'),
     gets('s1', cas('bob', 1, '', 'b'), 'ok'),
     retries(cas('ann', 1, 'b', 'a'), 'failed'),
     retries(cas('bob', 1, '', 'b'), 'ok'),
   ]),
   check('Skipping only an equal seq', cluster(1), noRules, [
-    leads,
+    expectElected,
     times(2, () => [tries('s1', annAppends), tries('s1', append('ann', 2, 'b'))]),
     valueIs('ab', 'ann appended "a" and "b", and then late copies of both commands arrived'),
   ]),
   check('One session for each client', cluster(1), noRules, [
-    leads,
+    expectElected,
     gets('s1', append('ann', 5, 'a')),
     times(2, () => gets('s1', append('__proto__', 9, 'b'))),
     gets('s1', append('bob', 1, 'c')),
@@ -112,7 +112,7 @@ const keepSessions = lessonStep('C2', 'Keep sessions', 'server.ts', [
     withSuccessor,
     [raft.appliedInOrder],
     [
-      leads,
+      expectElected,
       ask('s1', annAppends),
       tries('s1', annAppends),
       valueIs('a', 'ann retried her append before it was committed'),
@@ -123,7 +123,7 @@ const keepSessions = lessonStep('C2', 'Keep sessions', 'server.ts', [
     ],
   ),
   check('Answering an older command with the saved result', cluster(1), noRules, [
-    leads,
+    expectElected,
     gets('s1', annPuts, 'ok'),
     gets('s1', cas('ann', 2, 'b', 'c'), 'failed'),
     ask('s1', annPuts),
@@ -137,7 +137,7 @@ const keepSessions = lessonStep('C2', 'Keep sessions', 'server.ts', [
 
 const deeReads = read('dee', 1);
 /** s1 leads, and has committed an entry from its term, which sets x to "a". */
-const serves = [leads, gets('s1', annPuts), wait(MOMENT)];
+const serves = [expectElected, gets('s1', annPuts), wait(MOMENT)];
 
 /** A new leader may drop a read, so the client asks twice. Old entries append their terms to the key k. */
 const readsInherited = (value: string): Script => [
@@ -168,7 +168,10 @@ const reads = lessonStep('C3', 'Read', 'server.ts', [
     [serves, tries('s2', cyReads), gets('s1', cyReads), gets('s1', deeReads)],
   ),
   ...[2, 1].map((size) =>
-    check('Leaving the no-op uncommitted', cluster(size, { term: 1, log: [1] }), noRules, [leads, readsInherited('1')]),
+    check('Leaving the no-op uncommitted', cluster(size, { term: 1, log: [1] }), noRules, [
+      expectElected,
+      readsInherited('1'),
+    ]),
   ),
   check('From a read to its reply', cluster(2), noRules, [
     isElected('s1'),
@@ -276,7 +279,7 @@ const confirm = lessonStep('C4', 'Confirm that you still lead', 'server.ts', [
     serves,
     gets('s1', deeReads),
     says('p1', raft.heartbeat(2)),
-    leads,
+    expectElected,
     gets('s1', bobPuts),
     isolate('s2'),
     ask('s1', cyReads),

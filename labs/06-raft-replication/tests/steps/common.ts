@@ -17,11 +17,8 @@ const { ask, expect, output, sends, sendsMatching, wait } = script;
 const { append, cas, INTERVAL, MOMENT, PATIENCE, put, read, REPAIR, servers } = raft;
 const { whereMessage } = typed<raft.ReplicationTypes>();
 
-export const worldOf = (nodes: readonly NodePlan[]) =>
-  raft.calm(nodes, 100_000, { network: { delay: raft.DELAY, fifo: true } });
-
 export const check = (hint: string, nodes: readonly NodePlan[], properties: readonly AnyProperty[], script: Script) =>
-  withHint(hint, { protocol: raft.protocol, world: worldOf(nodes), properties, script });
+  withHint(hint, { protocol: raft.protocol, world: raft.reliable(nodes), properties, script });
 
 export const noRules: readonly AnyProperty[] = [];
 
@@ -35,7 +32,7 @@ export const withLog = (log: readonly number[], setup: raft.Setup = {}) =>
 export const isElected = (node: NodeId): Instruction =>
   expect(raft.becomes(node, 'leader'), REPAIR, `${node} should have won the election, but did not become leader.`);
 /** Ends just after a heartbeat, so that the next one cannot pass for a request that is sent at once. */
-export const leads = [isElected('s1'), wait(INTERVAL + 3 * raft.DELAY)];
+export const expectElected = [isElected('s1'), wait(INTERVAL + 3 * raft.DELAY)];
 
 export const refusal = (term: number, round = 0): raft.AppendReply => ({
   type: 'appendReply',
@@ -85,7 +82,7 @@ export const acknowledges = (from: NodeId, index: number, type = 'appendReply'):
 export const storeRules = [raft.consistencyCheck, raft.entriesStored, raft.durableBeforeReply];
 export const logRules = [...storeRules, raft.matchingEntriesKept];
 
-export const applies = (index: number): Instruction =>
+export const expectAppliedIndex = (index: number): Instruction =>
   expect(
     output('s1', { type: 'applied', index }),
     MOMENT,
@@ -99,7 +96,7 @@ export const redirects = (fields: { readonly leader?: NodeId | null }, sentence:
 
 export const sendRules = [raft.entriesSent, raft.interfaceFollowed];
 
-export const commits = (request: raft.ClientRequest, why: string): Script => [
+export const expectCommitted = (request: raft.ClientRequest, why: string): Script => [
   ask('s1', request),
   expect(raft.applies('s1', request), PATIENCE, `${why}, but s1 did not apply ${request.client}’s command.`),
 ];

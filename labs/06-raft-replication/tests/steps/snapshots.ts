@@ -7,14 +7,14 @@ import {
   annAppends,
   annPuts,
   answers,
-  applies,
   check,
   cluster,
-  commits,
   cyReads,
   entries,
+  expectAppliedIndex,
+  expectCommitted,
+  expectElected,
   leader,
-  leads,
   logEndsAt,
   logRules,
   noop,
@@ -25,7 +25,6 @@ import {
   sendRules,
   valueIs,
   withLog,
-  worldOf,
 } from './common.ts';
 
 const { crash, crashInside, expect, heal, hold, isolate, may, never, output, reboot, restart, sends } = script;
@@ -34,7 +33,7 @@ const { append, gets, INTERVAL, MOMENT, PATIENCE, REPAIR, says, servers } = raft
 
 /** A check in which p1 is a correct follower. It starts in term 1 with an empty log. */
 function checkWithFollower(hint: string, setups: readonly raft.Setup[], script: Script) {
-  const world = raft.withPlayedFollower(worldOf(servers(setups, 1)));
+  const world = raft.withPlayedFollower(raft.reliable(servers(setups, 1)));
   return withHint(hint, { protocol: raft.protocol, world, script });
 }
 
@@ -59,15 +58,15 @@ const takeSnapshots = lessonStep('D1', 'Take snapshots', 'server.ts', [
     leader.sendsEntries(1, 3),
     leader.sendsEntries(0, 7),
     leader.sendsEntries(6, 7, 7),
-    applies(7),
+    expectAppliedIndex(7),
   ]),
   check('Entries that are gone', cluster(2, alwaysCompacting), sendRules, [
-    leads,
+    expectElected,
     bobAppends(3),
     gets('s1', cyReads, 'bbb'),
   ]),
-  check('Entries that are gone', servers([compacting, {}], 1), noRules, [leads, bobAppends(5), wait(INTERVAL)]),
-  check('When a snapshot is due', cluster(1, compacting), [raft.logCompacted], [leads, bobAppends(8)]),
+  check('Entries that are gone', servers([compacting, {}], 1), noRules, [expectElected, bobAppends(5), wait(INTERVAL)]),
+  check('When a snapshot is due', cluster(1, compacting), [raft.logCompacted], [expectElected, bobAppends(8)]),
   check(
     'Reading the last term from an empty log',
     withLog([], compacting),
@@ -83,11 +82,11 @@ const takeSnapshots = lessonStep('D1', 'Take snapshots', 'server.ts', [
     cluster(1, alwaysCompacting),
     [raft.appliedInOrder],
     [
-      leads,
+      expectElected,
       gets('s1', annAppends),
       bobAppends(2),
       reboot('s1'),
-      leads,
+      expectElected,
       retries(annAppends, 'ok'),
       valueIs('abb', 's1 restarted after three appends, and ann retried the first'),
     ],
@@ -98,7 +97,7 @@ const takeSnapshots = lessonStep('D1', 'Take snapshots', 'server.ts', [
     logEndsAt(5, 3, 's1 restarted after it had applied five entries'),
   ]),
   check('When a snapshot is due', cluster(3), noRules, [
-    leads,
+    expectElected,
     crash('s3'),
     gets('s1', annPuts),
     restart('s3'),
@@ -115,7 +114,12 @@ const takeSnapshots = lessonStep('D1', 'Take snapshots', 'server.ts', [
   ]),
 ]);
 
-const fallsBehind = (node: NodeId, commands: number): Script => [leads, isolate(node), bobAppends(commands), heal()];
+const fallsBehind = (node: NodeId, commands: number): Script => [
+  expectElected,
+  isolate(node),
+  bobAppends(commands),
+  heal(),
+];
 const sendsSnapshot = sends('s1', 'p1', { type: 'installSnapshot', term: 2 });
 const twoCompacting = [{ term: 1, ...compacting }, compacting];
 
@@ -135,13 +139,13 @@ const sendSnapshots = lessonStep('D2', 'Send a snapshot', 'server.ts', [
     'Sending your current store',
     servers(twoCompacting, 1),
     [raft.snapshotComplete],
-    [leads, times(6, (i) => [gets('s1', append('bob', i + 1, 'b')), wait(INTERVAL)])],
+    [expectElected, times(6, (i) => [gets('s1', append('bob', i + 1, 'b')), wait(INTERVAL)])],
   ),
   checkWithFollower('Using the reply', twoCompacting, [
     fallsBehind('p1', 5),
     may(sendsMatching({ type: 'snapshotReply' }), PATIENCE),
     crash('s2'),
-    commits(annPuts, 'p1 acknowledged a snapshot, and makes a majority with s1'),
+    expectCommitted(annPuts, 'p1 acknowledged a snapshot, and makes a majority with s1'),
   ]),
   checkWithFollower(
     'When to send it',
@@ -149,7 +153,7 @@ const sendSnapshots = lessonStep('D2', 'Send a snapshot', 'server.ts', [
     [
       fallsBehind('p1', 1),
       crash('s2'),
-      commits(annPuts, 'p1 lacked only the last entry of the snapshot, and makes a majority with s1'),
+      expectCommitted(annPuts, 'p1 lacked only the last entry of the snapshot, and makes a majority with s1'),
     ],
   ),
   refusalConfirmsNothing('Counting every snapshotReply', { type: 'snapshotReply', term: 2, round: 50, matchIndex: 0 }),
@@ -176,7 +180,7 @@ const installSnapshots = lessonStep('D3', 'Install a snapshot', 'server.ts', [
     says('p1', { ...ofLeader.snapshot(3), round: 7 }),
     answers('a snapshot up to index 3', { term: 3, matchIndex: 3, round: 7 }, 'snapshotReply'),
     leader.sendsEntries(3, 4, 4),
-    applies(4),
+    expectAppliedIndex(4),
   ]),
   check(
     'Merging into the old state',
@@ -194,7 +198,7 @@ const installSnapshots = lessonStep('D3', 'Install a snapshot', 'server.ts', [
     leader.sendsSnapshot(2),
     expect(acknowledges('s1', 2, 'snapshotReply'), MOMENT, 's1 did not acknowledge a snapshot that had nothing new.'),
     leader.sendsEntries(4, 5, 5),
-    applies(5),
+    expectAppliedIndex(5),
   ]),
   check('Keeping or deleting the wrong entries', withLog([1, 2, 2, 2], rarelyCompacting), installRules, [
     leader.sendsSnapshot(3),
@@ -233,7 +237,7 @@ const recover = lessonStep('D4', 'Recover from a crash while installing', 'serve
     check('Finishing the work', withLog([], rarelyCompacting), installRules, [
       crashesWhileInstalling(index),
       leader.sendsEntries(index, index + 1, index + 1),
-      applies(index + 1),
+      expectAppliedIndex(index + 1),
     ]),
   ),
   check('Only discarding at boot', withLog([1, 2, 2, 2], rarelyCompacting), installRules, [

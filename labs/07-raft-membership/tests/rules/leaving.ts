@@ -129,7 +129,10 @@ export const othersLeftAlone = nodeRule({
       const because =
         `${node} has led ${raft.describeConfiguration(configuration)} for ${raft.elapsed(since, handler)}, but still ` +
         `sends ${sent.message.type} to ${sent.to}.`;
-      return new Violation({ facts: [since.ref, ref], subject: { kind: 'send', matching: sent.message } }, because);
+      return new Violation(
+        { facts: [since.ref, ref], subject: { kind: 'send', matching: sent.message, to: sent.to } },
+        because,
+      );
     },
   },
 });

@@ -130,7 +130,6 @@ export const recovers = (rule: Rule) =>
       return new Overdue(
         {
           nodes: [node],
-          blamesPeers: true,
           must: `commit index ${needed}`,
           absent: { kind: 'status' },
           since: commits.after(commitIndex),

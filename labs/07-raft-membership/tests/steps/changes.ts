@@ -9,19 +9,19 @@ import {
   changesNothing,
   check,
   cyReads,
+  expectCandidate,
+  expectElected,
+  expectServing,
   grantsVote,
   inForceRules,
   isAnswered,
-  leads,
   learnerDies,
   neverStands,
   noRules,
   promoteRules,
   quorumCheck,
   refuses,
-  stands,
   TIMEOUT,
-  takesOffice,
   voters,
   withLearner,
 } from './common.ts';
@@ -83,10 +83,10 @@ const countVoters = lessonStep('A3', 'Count only voters', 'server.ts', [
     'Finding every majority',
     machines('s1 s2 p1 p2', configuration('s1 p1'), { all: { log: [change(1, 's1'), change(1, 's1 s2')] } }),
     quorumRules,
-    [takesOffice, raft.gets('s1', cyReads)],
+    [expectServing, raft.gets('s1', cyReads)],
   ),
   check('Finding every majority', machines('s1 p1', configuration('s1')), quorumRules, [
-    takesOffice,
+    expectServing,
     raft.gets('s1', cyReads),
   ]),
   check(
@@ -94,7 +94,7 @@ const countVoters = lessonStep('A3', 'Count only voters', 'server.ts', [
     withLearner,
     [raft.membersServed, raft.othersLeftAlone],
     [
-      takesOffice,
+      expectServing,
       expect(
         output('s3', { type: 'applied' }),
         PATIENCE,
@@ -107,7 +107,7 @@ const countVoters = lessonStep('A3', 'Count only voters', 'server.ts', [
     hold({ from: 's2' }),
     wait(TIMEOUT + MOMENT),
     heal('late'),
-    takesOffice,
+    expectServing,
     crash('s2'),
     raft.tries('s1', cyReads),
     raft.tries('s1', bobPuts),
@@ -116,7 +116,7 @@ const countVoters = lessonStep('A3', 'Count only voters', 'server.ts', [
   check('Standing without being a voter', machines('s1 p1', configuration('p1', 's1')), noRules, [
     neverStands('s1 is only a learner'),
     leaderOf('p1', 1, [change(1, 'p1 s1')])(0, 1),
-    stands('s1 became a voter and lost its leader'),
+    expectCandidate('s1 became a voter and lost its leader'),
   ]),
   check('Standing without being a voter', machines('s1 p1', configuration('p1')), noRules, [
     neverStands('s1 is not a member'),
@@ -135,11 +135,11 @@ const countVoters = lessonStep('A3', 'Count only voters', 'server.ts', [
 
 const loneVoter = machines('s1 s2 s3', configuration('s1', 's2'));
 /** s1 wins with its whole log committed, but hears of no copy of an entry from its own term. */
-const isNewLeader = [hold({ type: 'appendReply' }), leaderOf('p1', 1, [1])(0, 1, 1), leads];
+const isNewLeader = [hold({ type: 'appendReply' }), leaderOf('p1', 1, [1])(0, 1, 1), expectElected];
 
 const isNotRefused = (nodes: readonly NodePlan[], request: raft.Change) =>
   check('Refusing a valid request', nodes, noRules, [
-    takesOffice,
+    expectServing,
     ask('s1', request),
     never(output('s1', { type: 'refused' }), 1, `s1 was not busy, but refused a valid \`${request.type}\`.`),
   ]);
@@ -147,18 +147,18 @@ const isNotRefused = (nodes: readonly NodePlan[], request: raft.Change) =>
 const refuse = lessonStep('A4', 'Refuse', 'server.ts', [
   check('Reaching answerOperator', amongPlayed, answerRules, [
     refuses(remove(7, 'p1'), 'notLeader'),
-    stands('s1 has no leader'),
+    expectCandidate('s1 has no leader'),
     refuses(promote(8, 'p1'), 'notLeader'),
   ]),
   check('What is invalid', withLearner, changeRules, [
-    takesOffice,
+    expectServing,
     refuses(promote(1, 's4'), 'invalid'),
     changesNothing(promote(2, 's2'), 's2 is already a voter'),
     changesNothing(addLearner(3, 's2'), 's2 is already a voter'),
     changesNothing(addLearner(4, 's3'), 's3 is already a learner'),
     changesNothing(remove(5, 's4'), 's4 is not a member'),
   ]),
-  check('What is invalid', loneVoter, changeRules, [takesOffice, refuses(remove(1, 's1'), 'invalid')]),
+  check('What is invalid', loneVoter, changeRules, [expectServing, refuses(remove(1, 's1'), 'invalid')]),
   check(
     'Not waiting for a commit in your term',
     voters('s1 s2 p1'),
@@ -177,7 +177,7 @@ const refuse = lessonStep('A4', 'Refuse', 'server.ts', [
 
 const makeChange = lessonStep('A5', 'Make a change', 'server.ts', [
   check('From the request to changed', machines('s1 s2 p1 p2 p3', configuration('s1 s2 p1', 'p2')), changeRules, [
-    takesOffice,
+    expectServing,
     makes('s1', addLearner(7, 'p3')),
     makes('s1', remove(0, 'p1')),
     makes('s1', remove(3, 'p2')),
@@ -188,7 +188,7 @@ const makeChange = lessonStep('A5', 'Make a change', 'server.ts', [
     machines('s1 s2 s3 p1', configuration('s1 s2', 'p1')),
     [raft.membersServed, raft.othersLeftAlone],
     [
-      takesOffice,
+      expectServing,
       makes('s1', addLearner(1, 's3')),
       expect(output('s3', { type: 'applied' }), REPAIR, 's1 said that it had added s3, but s3 applied no entry.'),
       makes('s1', remove(2, 'p1')),
@@ -196,7 +196,7 @@ const makeChange = lessonStep('A5', 'Make a change', 'server.ts', [
     ],
   ),
   check('One change at a time', machines('s1 s2 p1 p2', configuration('s1 s2 p1', 'p2')), orderRules, [
-    takesOffice,
+    expectServing,
     hold({ from: 's2' }),
     requests('s1', remove(1, 'p1')),
     ask('s1', bobPuts),
@@ -207,7 +207,7 @@ const makeChange = lessonStep('A5', 'Make a change', 'server.ts', [
     raft.expectReply('s1', bobPuts),
   ]),
   check('Counting only when a reply arrives', voters('s1 s2'), changeRules, [
-    takesOffice,
+    expectServing,
     wait(MOMENT),
     crash('s2'),
     raft.tries('s1', cyReads),
@@ -216,7 +216,7 @@ const makeChange = lessonStep('A5', 'Make a change', 'server.ts', [
   ]),
   check('Not expecting a reply from a removed server', voters('s1 s2 s3'), changeRules, [
     hold({ from: 's3', type: 'appendReply' }),
-    takesOffice,
+    expectServing,
     makes('s1', remove(1, 's3')),
     heal('late'),
     wait(MOMENT),
@@ -229,7 +229,7 @@ const makeChange = lessonStep('A5', 'Make a change', 'server.ts', [
     machines('s1 s2 s3 p1', configuration('s1 s2 s3'), { s2: raft.timeout(2 * TIMEOUT) }),
     changeRules,
     [
-      takesOffice,
+      expectServing,
       isolate('s1'),
       requests('s1', addLearner(1, 'p1')),
       reboot('s3'),
@@ -239,7 +239,7 @@ const makeChange = lessonStep('A5', 'Make a change', 'server.ts', [
       raft.expectApplied('s1', raft.put('bob', 1, 'x'), REPAIR),
       crash('s2'),
       reboot('s3'),
-      leads,
+      expectElected,
       serves('s1', 'cy'),
       makes('s1', addLearner(2, 'p1')),
     ],
@@ -248,7 +248,7 @@ const makeChange = lessonStep('A5', 'Make a change', 'server.ts', [
 
 const promoteLearner = lessonStep('A6', 'Promote', 'server.ts', [
   check('From the request to the promotion', machines('s1 s2 s3', configuration('s1', 's2 s3')), promoteRules, [
-    takesOffice,
+    expectServing,
     raft.learnersKeepUp,
     makes('s1', promote(1, 's2')),
     makes('s1', promote(2, 's3')),
@@ -264,7 +264,7 @@ const promoteLearner = lessonStep('A6', 'Promote', 'server.ts', [
     machines('s1 p1', configuration('s1', 'p1'), { s1: { log: [1, 1, 1, 1], maxEntries: 1 } }),
     [raft.learnerCaughtUp],
     [
-      takesOffice,
+      expectServing,
       ask('s1', promote(1, 'p1')),
       says('p1', raft.appendReply(2, false)),
       says('p1', { type: 'appendReply', term: 2, success: true, round: 0, matchIndex: 1 }, MOMENT),
@@ -295,7 +295,7 @@ const promoteLearner = lessonStep('A6', 'Promote', 'server.ts', [
     makes('s1', remove(2, 's3')),
   ]),
   check('Refusing after you have appended', machines('s1 s2 s3 p1', configuration('s1 s2 p1', 's3')), changeRules, [
-    takesOffice,
+    expectServing,
     raft.learnersKeepUp,
     hold({ from: 's2' }),
     requests('s1', promote(1, 's3'), 3 * TIMEOUT),

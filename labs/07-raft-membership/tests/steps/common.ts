@@ -50,13 +50,13 @@ export function quorumCheck(wrong: 'yes' | 'no', part: 'A' | 'D') {
   );
 }
 
-export const leads = expect(
+export const expectElected = expect(
   becomes('s1', 'leader'),
   REPAIR,
   'A quorum of the voters was up, but s1 did not become leader.',
 );
-export const takesOffice = [leads, serves('s1', 'ann')];
-export const stands = (why: string): Instruction =>
+export const expectServing = [expectElected, serves('s1', 'ann')];
+export const expectCandidate = (why: string): Instruction =>
   expect(becomes('s1', 'candidate'), 2 * TIMEOUT, `${why}, but did not stand for election.`);
 export const neverStands = (why: string): Instruction =>
   never(becomes('s1', 'candidate'), 2 * TIMEOUT, `${why}, but stood for election.`);
@@ -89,5 +89,5 @@ export const amongPlayed = voters('s1 p1 p2');
 export const inForceRules = [raft.inForceWhenAppended, raft.rolledBack];
 
 /** The learner s3 had caught up, but has been down for longer than a leader may trust its last reply. */
-export const learnerDies = [takesOffice, raft.learnersKeepUp, crash('s3'), wait(2 * TIMEOUT + INTERVAL)];
+export const learnerDies = [expectServing, raft.learnersKeepUp, crash('s3'), wait(2 * TIMEOUT + INTERVAL)];
 export const promoteRules = [...changeRules, raft.learnerCaughtUp];

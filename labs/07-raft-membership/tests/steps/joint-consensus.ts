@@ -7,15 +7,15 @@ import {
   changeRules,
   changesNothing,
   check,
-  leads,
+  expectCandidate,
+  expectElected,
+  expectServing,
   learnerDies,
   noRules,
   promoteRules,
   quorumCheck,
   refuses,
-  stands,
   TIMEOUT,
-  takesOffice,
   voters,
   withLearner,
 } from './common.ts';
@@ -41,12 +41,12 @@ const countBothLists = lessonStep('D1', 'Count both lists', 'configuration.ts', 
   ),
   check('Forgetting next outside isQuorum', machines('s1 p1', configuration('p1', 's1')), noRules, [
     leaderOf('p1', 1, [change(1, 'p1 + s1')])(0, 1, 1),
-    stands('s1 is in `next` and lost its leader'),
+    expectCandidate('s1 is in `next` and lost its leader'),
   ]),
 ]);
 
 const twoLearners = machines('s1 s2 s3 s4', configuration('s1 s2', 's3 s4'));
-const learnersAreReady = [takesOffice, raft.learnersKeepUp];
+const learnersAreReady = [expectServing, raft.learnersKeepUp];
 const jointRules = [...changeRules, raft.jointSteps];
 
 function sendsConfiguration(expected: raft.Configuration) {
@@ -77,7 +77,7 @@ const startReconfiguring = lessonStep('D2', 'Reconfigure', 'server.ts', [
     ]),
   ),
   check('Comparing lists of voters', withLearner, jointRules, [
-    takesOffice,
+    expectServing,
     refuses(reconfigure(1, ''), 'invalid'),
     refuses(reconfigure(2, 's1 s4'), 'invalid'),
     changesNothing(reconfigure(3, 's2 s1'), 's1 and s2 are the voters already'),
@@ -93,7 +93,7 @@ const startReconfiguring = lessonStep('D2', 'Reconfigure', 'server.ts', [
   ]),
   check('Treating the joint entry as the end', machines('s1 s2 p1 p2', configuration('s1 s2 p1')), jointRules, [
     leaderOf('p1', 1, [change(1, 's1 s2 p1 + s1 s2')])(0, 1, 1),
-    takesOffice,
+    expectServing,
     requests('s1', addLearner(1, 'p2')),
   ]),
 ]);
@@ -121,20 +121,20 @@ const leaveJoint = lessonStep('D3', 'Leave the joint configuration', 'server.ts'
   ),
   check('Finishing only your own changes', voters('s1 s2 p1'), jointRules, [
     leaderOf('p1', 1, [change(1, 's1 s2 p1 + s1 s2')])(0, 1, 1),
-    leads,
+    expectElected,
     expect(
       output('s1', { type: 'applied', command: { type: 'configuration', next: null } }),
       raft.JOINT,
       's1 inherited a joint configuration, but did not finish the change.',
     ),
   ]),
-  check('When the quorum shrinks', voters('s1 s2'), jointRules, [takesOffice, makes('s1', reconfigure(1, 's1'))]),
+  check('When the quorum shrinks', voters('s1 s2'), jointRules, [expectServing, makes('s1', reconfigure(1, 's1'))]),
   check(
     'When the quorum shrinks',
     voters('s1 s2'),
     [...jointRules, raft.leadsUntilCommitted],
     [
-      takesOffice,
+      expectServing,
       ask('s1', reconfigure(1, 's2')),
       expect(becomes('s1', 'follower'), raft.JOINT, 'The new voters do not include s1, but it did not step down.'),
     ],

@@ -7,14 +7,14 @@ import {
   changeRules,
   check,
   cyReads,
+  expectCandidate,
+  expectElected,
+  expectServing,
   grantsVote,
-  leads,
   neverStands,
   noRules,
-  stands,
   sticky,
   TIMEOUT,
-  takesOffice,
   voters,
 } from './common.ts';
 
@@ -28,7 +28,7 @@ const stepsDown = (why: string): Instruction =>
 const leaves = remove(1, 's1');
 /** s2 acknowledges the removal of s1, but the two are a quorum of neither the old four voters nor the new three. */
 const leavesSlowly = [
-  takesOffice,
+  expectServing,
   hold({ from: ['s3', 's4'] }),
   requests('s1', leaves),
   ask('s1', cyReads),
@@ -38,7 +38,7 @@ const leavesSlowly = [
 // Until C3, `checkQuorum` is off.
 const removeYourself = lessonStep('C1', 'Remove yourself', 'server.ts', [
   check('When to step down', voters('s1 s2 s3'), changeRules, [
-    takesOffice,
+    expectServing,
     ask('s1', leaves),
     stepsDown('s1 was asked to remove itself, and all servers were up'),
   ]),
@@ -54,7 +54,7 @@ const removeYourself = lessonStep('C1', 'Remove yourself', 'server.ts', [
     voters('s1 s2'),
     [raft.statusAgrees, raft.oneVotePerTerm],
     [
-      takesOffice,
+      expectServing,
       requests('s1', leaves, 1),
       ask('s1', bobPuts),
       stepsDown('s1 was asked to remove itself just before a command'),
@@ -76,11 +76,11 @@ const halfRemoved = machines('s1 s2', configuration('s2', 's1'), {
 
 const finishRemoval = lessonStep('C2', 'Finish your removal', 'server.ts', [
   check('The configuration before', halfRemoved, noRules, [
-    stands('s1 booted with its own removal in its log, uncommitted'),
+    expectCandidate('s1 booted with its own removal in its log, uncommitted'),
   ]),
   check('The configuration before', amongPlayed, noRules, [
     leaderOf('p1', 1, [1, change(1, 'p1 p2'), 1])(0, 3, 1),
-    stands('s1 lost its leader before it knew its removal to be committed'),
+    expectCandidate('s1 lost its leader before it knew its removal to be committed'),
   ]),
   check('Standing when you are not leaving', amongPlayed, noRules, [
     leaderOf('p1', 1, [change(1, 'p1 p2'), 1])(0, 2, 1),
@@ -92,9 +92,9 @@ const finishRemoval = lessonStep('C2', 'Finish your removal', 'server.ts', [
     noRules,
     [neverStands('s1 is a voter in neither of its last two configurations')],
   ),
-  check('Your own vote', halfRemoved, [raft.outsiderElected], [leads]),
+  check('Your own vote', halfRemoved, [raft.outsiderElected], [expectElected]),
   check('Stepping down only when you answer', halfRemoved, noRules, [
-    leads,
+    expectElected,
     expect(
       status('s1', (it) => it.role === 'follower' && it.term > 1),
       REPAIR,
@@ -154,12 +154,12 @@ const keepsLeading = (ms: number, why: string): Instruction =>
 const checkQuorum = lessonStep('C4', 'Step down without a quorum', 'server.ts', [
   check('A timer and a set', stickyVoter, [raft.leaderStays], [raft.wins(1), stepsDown('No follower ever replied')]),
   check('Counting the wrong servers', machines('s1 s2 p1 p2', configuration('s1 s2 p1', 'p2'), sticky), noRules, [
-    takesOffice,
+    expectServing,
     keepsLeading(3 * TIMEOUT, 's2 kept replying, and makes a quorum with it'),
   ]),
   check('Counting the wrong servers', voters('s1 s2', { ...sticky, s1: { log: [1] } }), noRules, [
     hold({ type: 'appendReply' }),
-    leads,
+    expectElected,
     wait(INTERVAL + MOMENT),
     release({ type: 'appendReply' }),
     keepsLeading(INTERVAL, 's2 had just replied, if only with a refusal'),
@@ -168,10 +168,10 @@ const checkQuorum = lessonStep('C4', 'Step down without a quorum', 'server.ts', 
     'Passing every check after the first',
     voters('s1 s2', sticky),
     [raft.quorumChecked],
-    [takesOffice, wait(2 * TIMEOUT), crash('s2'), stepsDown('The only other voter crashed')],
+    [expectServing, wait(2 * TIMEOUT), crash('s2'), stepsDown('The only other voter crashed')],
   ),
   check('Counting the wrong servers', machines('s1 s2 s3', configuration('s1 s2', 's3'), sticky), noRules, [
-    takesOffice,
+    expectServing,
     crash('s2'),
     stepsDown('Only a learner still replied'),
   ]),
@@ -179,7 +179,7 @@ const checkQuorum = lessonStep('C4', 'Step down without a quorum', 'server.ts', 
     'After you step down',
     stickyVoter,
     [raft.statusAgrees],
-    [raft.wins(1), stepsDown('No follower ever replied'), stands('s1 stepped down and heard from no leader')],
+    [raft.wins(1), stepsDown('No follower ever replied'), expectCandidate('s1 stepped down and heard from no leader')],
   ),
   check(
     'After you step down',

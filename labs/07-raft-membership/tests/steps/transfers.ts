@@ -6,12 +6,12 @@ import {
   answerRules,
   bobPuts,
   check,
+  expectServing,
   neverStands,
   noRules,
   refuses,
   sticky,
   TIMEOUT,
-  takesOffice,
   voters,
   withLearner,
 } from './common.ts';
@@ -22,7 +22,7 @@ const { serves, transfer } = raft;
 
 const tellsSuccessor = sends('s1', 's2', { type: 'timeoutNow', term: 1 });
 /** No `timeoutNow` arrives, so these checks do not depend on step B2. */
-const readyToTransfer = [hold({ type: 'timeoutNow' }), takesOffice, wait(MOMENT)];
+const readyToTransfer = [hold({ type: 'timeoutNow' }), expectServing, wait(MOMENT)];
 const toS2 = transfer(1, 's2');
 
 const handOver = lessonStep('B1', 'Hand over', 'server.ts', [
@@ -119,7 +119,7 @@ const takeOver = lessonStep('B2', 'Take over', 'server.ts', [
     'If you stick with a live leader',
     voters('s1 s2 s3', { ...sticky, s2: raft.timeout(2 * TIMEOUT) }),
     [raft.transferVoteHeard, raft.statusAgrees],
-    [takesOffice, ask('s1', toS2), raft.expectLeader('s2'), wait(2 * TIMEOUT)],
+    [expectServing, ask('s1', toS2), raft.expectLeader('s2'), wait(2 * TIMEOUT)],
   ),
 ]);
 

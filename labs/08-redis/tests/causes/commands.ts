@@ -1,5 +1,5 @@
 /** Findings about what a server tells its clients: refused writes, and the answers to WAIT. */
-import { type NodeId, sent } from '#course';
+import { msBetween, type NodeId, sent } from '#course';
 import type { Position } from '../../messages.ts';
 import { showPosition } from '../rules/common.ts';
 import {
@@ -7,7 +7,6 @@ import {
   type Handler,
   isPromotion,
   lastOfEach,
-  msBetween,
   positionOf,
   type Run,
   refusal,

@@ -1,6 +1,6 @@
 /** What the findings about the elections of sentinels and of cluster nodes share. */
-import { type NodeId, received, sent } from '#course';
-import { type Finding, lastOfEach, lately, msBetween, notRestored, type Run } from './run.ts';
+import { msBetween, type NodeId, received, sent } from '#course';
+import { type Finding, lastOfEach, lastThird, notRestored, type Run } from './run.ts';
 
 export function secondVote(run: Run, { node, epoch }: { node: NodeId; epoch: number }): Finding {
   const votes = sent(run.handlersOf(node), 'vote', 'askVote').filter(({ message }) => message.epoch === epoch);
@@ -47,7 +47,7 @@ export function lastElection(run: Run, candidates: readonly NodeId[]) {
   const end = run.handlers.at(-1);
   const period = run.viewOf(candidates[0])?.options.period ?? 0;
   const requests = sent(run.handlers, 'askVote', 'askFailover');
-  const last = sent(lately(run), 'askVote', 'askFailover').findLast(
+  const last = sent(lastThird(run), 'askVote', 'askFailover').findLast(
     ({ by }) => candidates.includes(by.node) && end && msBetween(by, end) > period,
   );
   if (!last) return undefined;

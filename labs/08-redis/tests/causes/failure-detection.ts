@@ -1,7 +1,7 @@
 /** Findings about a cluster node's suspicions and flags, and about the clients that it turns away. */
-import { type NodeId, received } from '#course';
+import { msBetween, type NodeId, received } from '#course';
 import { list } from '../rules/common.ts';
-import { type Finding, lastOfEach, msBetween, type Run, refusal } from './run.ts';
+import { type Finding, lastOfEach, type Run, refusal } from './run.ts';
 
 /** Whether a node answered CLUSTERDOWN, although it was getting heartbeats and had flagged nobody. */
 export function refusedDespiteHeartbeat(run: Run): boolean {

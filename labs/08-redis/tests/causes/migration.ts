@@ -6,7 +6,7 @@ import {
   type Finding,
   type Handler,
   isPromotion,
-  lately,
+  lastThird,
   mastersIn,
   ofNode,
   positionOf,
@@ -84,7 +84,7 @@ export function stuckMove(run: Run, { slot }: { slot: number }): Finding {
   const offers = sent(run.handlersOf(source.node), 'restore', 'handOver').filter(({ message: it }) =>
     it.type === 'restore' ? isInSlot(it.key) : it.slot === slot,
   );
-  const recent = lately(run);
+  const recent = lastThird(run);
   const last = offers.at(-1);
   if (!last || !recent.includes(last.by)) {
     const stopped = `${source.node} owns slot ${slot}, but has sent no restore or handOver for it ${since(last?.by)}.`;

@@ -7,7 +7,7 @@ import {
   forgotten,
   type Handler,
   isPromotion,
-  lately,
+  lastThird,
   ofNode,
   positionOf,
   type Run,
@@ -92,7 +92,7 @@ export function stuckReplica(run: Run): Finding {
   const master = replica?.status?.master;
   if (!replica || !master) return undefined;
   const { node } = replica;
-  const recent = lately(run);
+  const recent = lastThird(run);
   // A replica is right to ignore a stream that is empty or does not fit.
   const copy = copiesIn(ofNode(recent, node)).findLast(
     ({ from, message, before }) =>

@@ -9,9 +9,6 @@ export type Finding = string | undefined;
 
 export const isPromotion = (it: Handler): boolean =>
   !it.isBoot && it.before?.master !== null && it.after?.master === null;
-export const msBetween = (earlier: Handler, later: Handler): number =>
-  Math.round((later.event.at - earlier.event.at) / 1000);
-
 export const positionOf = (status: Handler['after'] | undefined): Position => ({
   replId: status?.replId ?? null,
   offset: status?.offset ?? 0,
@@ -32,7 +29,7 @@ export const awaits =
     Object(violation.absent?.pattern).type === type;
 
 /** The last third of a wait that never ended. By then a run that is stuck only repeats itself. */
-export function lately({ handlers, events, wait }: Run): Handler[] {
+export function lastThird({ handlers, events, wait }: Run): Handler[] {
   const start = events.find(({ n }) => n === wait?.since)?.at ?? 0;
   const end = events.at(-1)?.at ?? 0;
   return handlers.filter(({ event }) => event.at > end - (end - start) / 3);

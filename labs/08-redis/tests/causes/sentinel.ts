@@ -1,5 +1,5 @@
 /** Findings about sentinels: their opinions, their configurations, and failovers that stop. */
-import { type NodeId, received, sent, sentIn } from '#course';
+import { msBetween, type NodeId, received, sent, sentIn } from '#course';
 import { list, onlyFrom, showRole } from '../rules/common.ts';
 import { majorityOf } from '../worlds/nodes.ts';
 import { lastElection } from './elections.ts';
@@ -9,8 +9,7 @@ import {
   forgotten,
   type Handler,
   lastOfEach,
-  lately,
-  msBetween,
+  lastThird,
   ofNode,
   type Run,
   since,
@@ -127,7 +126,7 @@ function furthestOpinion(run: Run, nodes: readonly NodeId[]): Finding {
 export function stuckFailover(run: Run): Finding {
   const sentinels = sentinelsIn(run);
   const ids = sentinels.map(({ node }) => node);
-  const recent = lately(run);
+  const recent = lastThird(run);
   const order = promotionsIn(recent).at(-1);
   if (order) {
     const server = run.viewOf(order.to);
@@ -167,7 +166,7 @@ export function uncorrected(run: Run): Finding {
   const server = run.wait?.nodes[0];
   const [sentinel] = sentinelsIn(run);
   const master = sentinel?.status?.master;
-  const recent = lately(run);
+  const recent = lastThird(run);
   const pong = received(recent, 'pong').findLast(({ from }) => from === server);
   if (!pong) {
     const ping = sent(run.handlers, 'ping').findLast(({ to }) => to === server)?.by;

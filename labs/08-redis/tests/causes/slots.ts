@@ -9,7 +9,7 @@ import {
   forgotten,
   type Handler,
   lastOfEach,
-  lately,
+  lastThird,
   mastersIn,
   ofNode,
   type Run,
@@ -56,7 +56,7 @@ export function replicaAhead(run: Run): Finding {
 
 export function collisionStays(run: Run): Finding {
   const [one, other] = run.wait?.nodes ?? [];
-  const recent = lately(run);
+  const recent = lastThird(run);
   const ownEpoch = (node: NodeId | undefined, status: Handler['after']) =>
     status?.slots?.find(({ owner }) => owner === node)?.epoch;
   const [a, b] = [one, other].map((node) =>
@@ -79,7 +79,7 @@ export function rivalClaims(run: Run, { slot }: { slot: number }): Finding {
 
 function unflagged(run: Run, node: NodeId, dead: NodeId): Finding {
   const masters = mastersIn(run).flatMap((it) => (it.node === dead ? [] : it.node));
-  const latest = masters.flatMap((it) => sent(ofNode(lately(run), it), 'heartbeat').at(-1) ?? []);
+  const latest = masters.flatMap((it) => sent(ofNode(lastThird(run), it), 'heartbeat').at(-1) ?? []);
   const trusting = latest.find(({ message }) => !message.suspects.includes(dead));
   const lacks = `${node} has not flagged ${dead} FAIL`;
   if (trusting)
@@ -104,7 +104,7 @@ export function stuckElection(run: Run): Finding {
     if (status?.replId === null)
       return `${node} has no replication ID, so it may not stand. Why has it not synchronised?`;
     const last = sent(run.handlersOf(node), 'askFailover').at(-1)?.by;
-    if (last && lately(run).includes(last)) return undefined;
+    if (last && lastThird(run).includes(last)) return undefined;
     return `${node} has flagged ${dead} FAIL, but has sent no askFailover ${since(last)}.`;
   }
   const { node, n, epoch, voters, split } = election;

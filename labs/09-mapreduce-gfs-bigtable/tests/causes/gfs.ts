@@ -1,15 +1,14 @@
 /** What a failing run of part B shows about its cause. */
-import { type FailingRun, type NodeId, outputs, type RanHandler, received, sent } from '#course';
+import { type FailingRun, msBetween, type NodeId, outputs, type RanHandler, received, sent } from '#course';
 import type { GfsMessage, GfsOptions, Of, Replica } from '../../messages.ts';
 import type { Acknowledged, GfsTypes } from '../protocol.ts';
 import { showRecord } from '../rules/names.ts';
-import { currentBoot, lately, repetition, silentNode } from './run.ts';
+import { currentBoot, repetition, secondHalf, silentNode } from './run.ts';
 
 export type Run = FailingRun<GfsTypes>;
 type Handler = RanHandler<GfsTypes>;
 
 const optionsOf = ({ nodes }: Run) => nodes.find(({ role }) => role === 'chunkserver')?.options as GfsOptions;
-const msBetween = (from: Handler, to: Handler) => Math.round((to.event.at - from.event.at) / 1000);
 const versionOf = (replica: Replica | null) => replica?.version ?? 0;
 
 const confirms = (handler: Handler) => sent([handler], 'written').length > 0;
@@ -43,7 +42,7 @@ function unconfirmed(run: Run, node: NodeId, record: Acknowledged): string | und
     (it) => it.node === node && isWriteOf(record, it.message) && confirms(it),
   );
   if (write !== undefined) {
-    const then = write.isCutShort
+    const then = write.event.cut
       ? 'crashes in that handler, and restarts without it'
       : `does not put it at offset ${offset}`;
     return `${node} confirms the write of ${name} in #${write.n}, but ${then}.`;
@@ -101,7 +100,7 @@ function whyMissing(run: Run, node: NodeId, record: Acknowledged, until: number)
       `in which ${name} was acknowledged.`
     );
   }
-  const { message, n, before, isCutShort } = upgrade;
+  const { message, n, before, event } = upgrade;
   const leftOut =
     current === version && !isMember
       ? `${node} gets version ${version} in #${n}, but a lease for that version does not name it. ` +
@@ -116,7 +115,7 @@ function whyMissing(run: Run, node: NodeId, record: Acknowledged, until: number)
     );
   }
   if (has(message)) {
-    const then = isCutShort ? 'crashes in that handler, and restarts with' : 'takes';
+    const then = event.cut ? 'crashes in that handler, and restarts with' : 'takes';
     return `The copy that ${node} gets in #${n} has ${name}, but ${node} ${then} the new version without that record.`;
   }
   const source = run.senderOf(upgrade);
@@ -321,7 +320,7 @@ function idleMaster(run: Run, late: readonly Handler[], omission: string): strin
 }
 
 export function missingReplica(run: Run): string | undefined {
-  const late = lately(run);
+  const late = secondHalf(run);
   const hasOrders = sent(late, 'clone').length > 0;
   return stalledRepair(run, late) ?? (hasOrders ? undefined : idleMaster(run, late, 'orders no `clone`'));
 }
@@ -333,7 +332,7 @@ export function stalledRequest(run: Run): string | undefined {
   const asked = own.findLast((it) => it.request !== undefined);
   if (asked?.request === undefined || asked.request.type === 'send') return undefined;
   const { type, id } = asked.request;
-  const late = lately(run, asked.n);
+  const late = secondHalf(run, asked.n);
   const answer = received(own, 'appended', 'data').find(({ message, n }) => n > asked.n && message.id === id);
   if (answer !== undefined && !late.includes(answer))
     return `${client} gets \`${answer.message.type}\` for this request in #${answer.n}, but outputs no answer.`;

@@ -12,7 +12,7 @@ import {
 } from '#course';
 import type { Pair, Task } from '../../messages.ts';
 import type { JobTypes } from '../protocol.ts';
-import { answeredCall, currentBoot, lately, repetition, silentNode } from './run.ts';
+import { answeredCall, currentBoot, repetition, secondHalf, silentNode } from './run.ts';
 
 type Run = FailingRun<JobTypes>;
 type Handler = RanHandler<JobTypes>;
@@ -344,7 +344,7 @@ function unassignedTask(run: Run, late: Handlers): string | undefined {
 
 /** Where a job that does not finish has stopped. */
 export function stalledJob(run: Run): string | undefined {
-  const late = lately(run);
+  const late = secondHalf(run);
   return (
     failedCommit(run) ??
     unreportedWork(run, late) ??
@@ -355,7 +355,7 @@ export function stalledJob(run: Run): string | undefined {
 }
 
 export function noBackup(run: Run): string | undefined {
-  const late = lately(run);
+  const late = secondHalf(run);
   const idle = idleWorker(late);
   const slow = sent(late, 'heartbeat').findLast(({ message }) => message.running !== null);
   if (idle === undefined || !slow?.message.running) return undefined;

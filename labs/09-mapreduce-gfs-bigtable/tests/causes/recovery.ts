@@ -2,7 +2,7 @@
 
 import { outputs, received, sent, showName, showValue } from '#course';
 import { entriesIn, type Handler, manifestsIn, optionsOf, type Run, requestsIn } from './bigtable.ts';
-import { lately, repetition } from './run.ts';
+import { repetition, secondHalf } from './run.ts';
 
 export function longReplay(run: Run): string | undefined {
   const [read] = run.second ? received([run.second], 'read') : [];
@@ -93,7 +93,7 @@ function fileError(run: Run): string | undefined {
 export function stalledTablet(run: Run): string | undefined {
   const error = fileError(run);
   if (error !== undefined) return error;
-  const late = lately(run, run.wait?.since);
+  const late = secondHalf(run, run.wait?.since);
   const denials = received(late, 'denied').filter(({ message }) => message.generation > 0);
   const [denial] = repetition(denials, ({ message }) => message.generation);
   const renewals = sent(late, 'keepAlive').filter(({ message }) => message.generation === denial?.message.generation);

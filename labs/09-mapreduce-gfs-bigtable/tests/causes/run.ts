@@ -30,13 +30,13 @@ export function repetition<Item>(items: readonly Item[], keyOf: (item: Item) => 
  * The handlers in the second half of the time since the last fault, or since the event `since` if that is later. By
  * then a program has had time to react, so what it does not do there it will not do at all.
  */
-export function lately<T extends Types>({ events, handlers }: FailingRun<T>, since?: number | null): Handlers<T> {
+export function secondHalf<T extends Types>({ events, handlers }: FailingRun<T>, since?: number | null): Handlers<T> {
   const start = events.findLast((it) => it.n === since || !['handler', 'lost', 'lost-request'].includes(it.kind));
   const middle = ((start?.at ?? 0) + (events.at(-1)?.at ?? 0)) / 2;
   return handlers.filter(({ event }) => event.at >= middle);
 }
 
-/** A node that is up, but has sent no heartbeat lately, or has no timer for the next one. */
+/** A node that is up, but has sent no heartbeat secondHalf, or has no timer for the next one. */
 export function silentNode<T extends Types>(run: FailingRun<T>, late: Handlers<T>, role: string): string | undefined {
   for (const { node, boot } of run.nodes.filter((it) => it.role === role && it.isUp)) {
     const last = currentBoot(run, node).findLast(({ sends }) =>

@@ -386,7 +386,7 @@ export const readsComplete = property<Reads>({
       }
       const wrong = (kind: ViolationKind<WrongRead>, id: string, field: Omit<Subject, 'kind'>, first = ref) =>
         new Violation(
-          { facts: [first, ref], subject: { kind: 'output', ...field }, blamesPeers: true },
+          { facts: [first, ref], subject: { kind: 'output', ...field } },
           kind({ node, read: value.id, id }),
         );
       const seen = new Set<string>();
@@ -429,7 +429,6 @@ export const clientsAnswered = property<{ node: NodeId; id: string; type: string
     return new Overdue(
       {
         nodes: [node],
-        blamesPeers: true,
         must: `answer the ${type} ${showValue(id)}`,
         absent: { kind: 'output', pattern: { type: type === 'read' ? 'records' : 'appended', id } },
         since: ref,

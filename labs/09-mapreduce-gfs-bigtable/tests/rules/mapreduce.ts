@@ -268,10 +268,7 @@ export const finishedLast = property<{ missing: string[]; isFinished: boolean }>
       state.isFinished = true;
       const [file] = state.missing;
       if (file === undefined) return state;
-      return new Violation(
-        { facts: [ref], subject: { kind: 'output' }, blamesPeers: true },
-        finishesEarly({ node, file }),
-      );
+      return new Violation({ facts: [ref], subject: { kind: 'output' } }, finishesEarly({ node, file }));
     },
   },
 });
@@ -309,10 +306,7 @@ export const jobFinishes = property<Progress>({
     if (isFinished) return undefined;
     const because = 'The coordinator never reported the end of the job.';
     const absent = { kind: 'output', pattern: { type: 'finished' } } as const;
-    return new Overdue(
-      { nodes: [coordinator], blamesPeers: true, must: 'finish the job', absent, since: last ?? 'start' },
-      because,
-    );
+    return new Overdue({ nodes: [coordinator], must: 'finish the job', absent, since: last ?? 'start' }, because);
   },
 });
 
@@ -337,10 +331,7 @@ export const noWastedWork = property<{ [task: string]: Ref }>({
       const first = entry(started, `${value.type} task ${value.index}`, ref);
       if (first === ref) return started;
       const task = { phase: value.type, index: value.index };
-      return new Violation(
-        { facts: [first, ref], subject: { kind: 'output' }, blamesPeers: true },
-        startsAgain({ node, task }),
-      );
+      return new Violation({ facts: [first, ref], subject: { kind: 'output' } }, startsAgain({ node, task }));
     },
   },
 });

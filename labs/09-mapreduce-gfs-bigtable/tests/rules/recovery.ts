@@ -70,9 +70,9 @@ export const replayBounded = property<Replay>({
 interface Tables {
   readonly most: number;
   readonly files: Files;
-  /** The last change of a file, and the send of the last `create` that has reached the file system. */
+  /** The last change of a file, and the last message to arrive. */
   readonly last: Ref;
-  readonly lastCreate: Ref;
+  readonly end: Ref;
 }
 
 export const tablesBounded = property<Tables>({
@@ -85,20 +85,20 @@ export const tablesBounded = property<Tables>({
   cause: [why.surplusTables],
   goal: 'an SSTable is created',
   exercised: ({ files }) => files.some(({ isImmutable }) => isImmutable),
-  initial: (context) => ({ most: optionsAt(context, 't1').tablesMax, files: [], last: 0, lastCreate: 0 }),
+  initial: (context) => ({ most: optionsAt(context, 't1').tablesMax, files: [], last: 0, end: 0 }),
   on: {
-    deliver: (state, { message, sent }) => (message.type === 'create' ? { ...state, lastCreate: sent } : state),
+    deliver: (state, { ref }) => ({ ...state, end: ref }),
     output(state, { value, ref }) {
       if (!isChange(value)) return state;
       applyChange(state.files, value);
       return { ...state, last: ref };
     },
   },
-  atEnd({ most, files, last, lastCreate }) {
+  atEnd({ most, files, last, end }) {
     const { length } = files.filter(({ isImmutable, records }) => isImmutable && records.some((it) => 'row' in it));
     return length > most
       ? new Violation(
-          { facts: [last], subject: { kind: 'send', in: lastCreate } },
+          { facts: [last], nodes: ['t1'], absent: { kind: 'send', pattern: { type: 'remove' } }, due: [last, end] },
           `There are ${length} SSTables, but the limit is ${most}.`,
         )
       : undefined;

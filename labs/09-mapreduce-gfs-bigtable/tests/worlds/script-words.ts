@@ -18,7 +18,6 @@ export const appends = (client: string, id: string, periods = AFTER_FAULT) => [
     output(client, { type: 'appended', id }),
     periods * PERIOD,
     `${client} did not answer the append ${showValue(id)} within ${periods} periods.`,
-    { blamesPeers: true },
   ),
 ];
 
@@ -28,7 +27,6 @@ export const reads = (client: string, id: string, periods = AFTER_FAULT) => [
     output(client, { type: 'records', id }),
     periods * PERIOD,
     `${client} did not answer the read ${showValue(id)} within ${periods} periods.`,
-    { blamesPeers: true },
   ),
 ];
 

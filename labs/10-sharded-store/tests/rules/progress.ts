@@ -123,7 +123,6 @@ export const answered = property<Calls>({
     return new Overdue(
       {
         nodes: [client],
-        blamesPeers: true,
         must: `answer ${id}`,
         absent: { kind: 'output', pattern: { id } },
         since: ref,
@@ -160,7 +159,7 @@ export const succeedsAlone = property<Calls>({
     }
     const absent = { kind: 'output', pattern: successOf(request) } as const;
     return new Overdue(
-      { nodes: [fact.node], blamesPeers: true, must: `complete ${request.id}`, absent, since: ref, until: fact.ref },
+      { nodes: [fact.node], must: `complete ${request.id}`, absent, since: ref, until: fact.ref },
       description,
     );
   }),
@@ -183,7 +182,7 @@ export const noNeedlessAborts = property<Calls>({
   ...calls(({ request, ref }, fact) => {
     if (isSuccess(fact.value)) return undefined;
     const subject = { kind: 'output', path: ['type'], expected: { is: 'committed' } } as const;
-    return new Violation({ facts: [ref, fact.ref], subject, blamesPeers: true }, abortsNeedlessly({ id: request.id }));
+    return new Violation({ facts: [ref, fact.ref], subject }, abortsNeedlessly({ id: request.id }));
   }),
   ...someSuccess,
 });

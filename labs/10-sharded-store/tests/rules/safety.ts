@@ -57,7 +57,7 @@ export function judgeHistory({ calls }: History) {
   const { description, cycle } = result;
   const subject = subjectOf(description.kind.detailsOf(description) as AnomalyDetails, calls); // it is an anomaly
   const facts = [Math.min(...refs), Math.max(...refs)] as const;
-  return new Violation({ facts, subject, blamesPeers: true, drawing: cycle }, description);
+  return new Violation({ facts, subject, drawing: cycle }, description);
 }
 
 /** The result that is wrong. If no single one is, those of the last of these transactions to commit. */

@@ -132,7 +132,6 @@ const expectAnswer = <Details extends Stuck>(
   expect(what, periods * PERIOD, kind(stuck), {
     mayBeEarly: true,
     sinceRequestTo: stuck.client,
-    blamesPeers: true,
     // The statuses have passed their schema.
     explain: (statuses) => kind({ ...stuck, obstacles: obstaclesTo(stuck.request, statuses as Statuses) }),
   });

@@ -1,6 +1,6 @@
 /** Hand-written schedules for causal broadcast. */
 
-import { type Test, times, typed, unscored, violationKind } from '#course';
+import { filters, type Test, times, typed, unscored, violationKind } from '#course';
 import * as clocks from '#lab/01-lamport-clock';
 
 const { broadcast, broadcastAndReach, calm, local, named, partC, PATIENCE, send, unhurried } = clocks;
@@ -35,7 +35,7 @@ const neverQuiet = partC.scenario({
   ownRule: unscored(clocks.deliveredEverywhere),
   world: {
     ...calm(named(2), 120, {
-      network: { delay: 5, filters: [{ type: 'broadcast', nth: [1, 3], then: { kind: 'reorder', by: 0.2 } }] },
+      network: { delay: 5, filters: [filters.reorder({ type: 'broadcast', nth: [1, 3] }, 0.2)] },
       healAt: 110,
       requests: times(170, (i) => ({
         at: 0.45 * i + 30.4,

@@ -64,7 +64,7 @@ function roughly(draw: Draw, has: Mixture, ids: NodeId[], loss: number, asked: T
       filters: [
         // The lab promises that broadcasts are never lost.
         ...maybe(draw, 'loss', [filters.drop({ type: 'event', chance: draw.between(0, loss, 'loss') })]),
-        ...maybe<MessageFilter>(draw, 'reorder', [{ chance: 0.15, then: { kind: 'reorder', by: [10, 200] } }]),
+        ...maybe(draw, 'reorder', [filters.reorder({ chance: 0.15 }, [10, 200])]),
       ],
     },
     faults: maybe(draw, 'pauses', pauses(draw, ids, 3, 400, 60)),

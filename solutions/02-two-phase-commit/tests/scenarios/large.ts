@@ -166,7 +166,6 @@ function large({ id, title, part, size }: Large): Scenario {
         lab.decides('c', 'last'),
         world.plan.until - delay,
         'c did not report the outcome of last, the final transaction.',
-        { blamesPeers: true },
       ),
     ],
   });

@@ -6,7 +6,6 @@ import {
   type Draw,
   type Fault,
   filters,
-  type MessageFilter,
   maybe,
   type PlannedWorld,
   pickSize,
@@ -155,7 +154,7 @@ export function oneLeader(draw: Draw, compactAfter: number | null): PlannedWorld
     ...(size > 2 ? maybe(draw, 'weak', weak) : []),
     ...maybe(draw, 'loss', [filters.drop(mix)]),
     ...maybe(draw, 'copies', [filters.duplicate(mix, later)]),
-    ...maybe<MessageFilter>(draw, 'late', [{ ...mix, then: { kind: 'reorder', by: later } }]),
+    ...maybe(draw, 'late', [filters.reorder(mix, later)]),
   ];
   const up = draw.chance('all return') < 0.6 ? ids : ids.slice(0, raft.majorityOf(ids));
   // Followers may need repair before the first command, and again after the crowd.

@@ -89,11 +89,7 @@ const once = (id: string, title: string, request: Json): SingleRequest => ({
   id,
   title,
   ask: [ask('c1', request), wait(PERIOD / 2)],
-  answer: [
-    expect(output('c1', { id: 'b' }), 100 * PERIOD, `c1 did not answer the ${id} "b" within 100 periods.`, {
-      blamesPeers: true,
-    }),
-  ],
+  answer: [expect(output('c1', { id: 'b' }), 100 * PERIOD, `c1 did not answer the ${id} "b" within 100 periods.`)],
 });
 
 /** The client has cached the locations, and hears nothing from now on. */

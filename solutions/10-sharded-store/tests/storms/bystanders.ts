@@ -40,7 +40,7 @@ const bystanderCommits = property<{ readonly request: ClientRequest; readonly si
     // A later attempt has another id.
     const absent = { kind: 'output', pattern: { type: 'committed' } } as const;
     return new Overdue(
-      { nodes: [BYSTANDER], blamesPeers: true, must: `commit ${JUDGED_ID}`, absent, since },
+      { nodes: [BYSTANDER], must: `commit ${JUDGED_ID}`, absent, since },
       store.neverSucceeds({ client: BYSTANDER, request }),
     );
   },

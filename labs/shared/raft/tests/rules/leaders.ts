@@ -152,7 +152,10 @@ export const fewMessages = nodeRule({
         const description =
           `${node} sends ${to} ${REQUESTS_MAX + 1} requests in ${elapsed(first, handler)}. ` +
           `Its heartbeat interval is ${options.heartbeatInterval} ms.`;
-        return new Violation({ facts: [first.ref, ref], subject: { kind: 'send', matching: message } }, description);
+        return new Violation(
+          { facts: [first.ref, ref], subject: { kind: 'send', matching: message, to } },
+          description,
+        );
       }
       return before.role === 'leader' && isFromLeader(sends[0]?.message ?? null);
     }),
@@ -197,8 +200,8 @@ export const leaderInTheEnd = property<{ readonly majority: number; readonly up:
     if (up.size < majority || isSettled([...up.values()])) return undefined;
     const all = [...up].map(([node, it]) => `${node} is ${it?.role} in term ${it?.term}`);
     const description = `At the end, ${all.sort().join(', ')}.`;
-    const hasLeader = [...up.values()].some((it) => it?.role === 'leader');
-    const absent: Absence = { kind: 'status', pattern: { role: hasLeader ? 'follower' : 'leader' } };
+    // Any single status may have occurred. What is absent is a change after which they all agree.
+    const absent: Absence = { kind: 'status' };
     const nodes = [...up.keys()].sort();
     return new Overdue({ nodes, must: 'agree on a leader', absent, since: 'last-fault' }, description);
   },
