@@ -70,9 +70,9 @@ export interface Leeway {
   readonly progress?: (() => (from: NodeId, to: NodeId, message: Json) => boolean) | undefined;
 }
 
-/** By default, the node that is watched is blamed. */
+/** By default, the node that is watched is blamed first. */
 export interface ScriptBlame extends Omit<Blame, 'blames'> {
-  /** The nodes to blame instead, or a function that picks them by the last status of each node that is up. */
+  /** The nodes to blame first, or a function that picks them by the last status of each node that is up. */
   readonly blames?: readonly NodeId[] | ((statuses: { readonly [node: NodeId]: Json }) => readonly NodeId[]);
 }
 

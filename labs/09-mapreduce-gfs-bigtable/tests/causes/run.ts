@@ -36,7 +36,7 @@ export function secondHalf<T extends Types>({ events, handlers }: FailingRun<T>,
   return handlers.filter(({ event }) => event.at >= middle);
 }
 
-/** A node that is up, but has sent no heartbeat secondHalf, or has no timer for the next one. */
+/** A node that is up, but has sent no heartbeat lately, or has no timer for the next one. */
 export function silentNode<T extends Types>(run: FailingRun<T>, late: Handlers<T>, role: string): string | undefined {
   for (const { node, boot } of run.nodes.filter((it) => it.role === role && it.isUp)) {
     const last = currentBoot(run, node).findLast(({ sends }) =>
