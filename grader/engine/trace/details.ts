@@ -4,7 +4,10 @@
  */
 import type { HandlerEvent, Note, TraceEvent } from './events.ts';
 
-export type Details = Pick<HandlerEvent, 'notes' | 'changes' | 'file' | 'ran' | 'places' | 'unread' | 'unreached'>;
+export type Details = Pick<
+  HandlerEvent,
+  'notes' | 'changes' | 'file' | 'ran' | 'places' | 'errorPlace' | 'slice' | 'unread' | 'unreached'
+>;
 
 /** The details of each event that has any, with its number. */
 export type RunDetails = readonly (Details & { readonly n: number })[];
@@ -52,21 +55,32 @@ function isValue(value: unknown, depth = 0): boolean {
   return depth < DEPTH_MAX && hasShape(value, fields);
 }
 
-const isPlace: Check = (value) => hasShape(value, { file: isString, line: Number.isSafeInteger });
-const isNote: Check = (value) => hasShape(value, { text: isString, after: Number.isSafeInteger }, { at: isPlace });
+const lineFields = { file: isString, line: Number.isSafeInteger };
+const isLine: Check = (value) => hasShape(value, lineFields);
+const isPlace: Check = (value) => hasShape(value, lineFields, { callers: (it) => isList(it, isLine) });
+const isNote: Check = (value) => hasShape(value, { text: isString, after: Number.isSafeInteger }, { at: isLine });
 const isPath: Check = (value) => isList(value, isString) && (value as unknown[]).length <= DEPTH_MAX + 1;
-const isChange: Check = (value) => hasShape(value, { path: isPath }, { value: isValue, text: isString });
+const isChange: Check = (value) => hasShape(value, { path: isPath }, { value: isValue, text: isString, at: isPlace });
 
 const isListOf =
   (check: Check): Check =>
   (value) =>
     isList(value, check);
 const rangeFields = { file: isString, from: Number.isSafeInteger, to: Number.isSafeInteger };
+const isLineValue: Check = (it) =>
+  Array.isArray(it) && it.length === 2 && Number.isSafeInteger(it[0]) && isString(it[1]);
 const isRanFunction: Check = (it) =>
-  hasShape(it, { ...rangeFields, name: isString, lines: isListOf(Number.isSafeInteger) });
+  hasShape(
+    it,
+    { ...rangeFields, name: isString, lines: isListOf(Number.isSafeInteger) },
+    { values: isListOf(isLineValue) },
+  );
+const isRole: Check = (it) => it === 'failure' || it === 'origin';
+const isSliceLine: Check = (it) =>
+  hasShape(it, { ...lineFields, text: isString, distance: Number.isFinite }, { role: isRole });
 const isUnread: Check = (it) => hasShape(it, { keys: isListOf(isString), readers: isListOf(isString) });
 const isUnreached: Check = (it) =>
-  hasShape(it, { ranges: isListOf((range) => hasShape(range, rangeFields)), prints: isListOf(isPlace) });
+  hasShape(it, { ranges: isListOf((range) => hasShape(range, rangeFields)), prints: isListOf(isLine) });
 
 /** Notes and details come from guests and from files, and neither is trusted. */
 export const areNotes = (value: unknown): value is readonly Note[] => isList(value, isNote);
@@ -82,6 +96,8 @@ export const areDetails = (value: unknown): value is RunDetails =>
         changes: isListOf(isChange),
         ran: isListOf(isRanFunction),
         places: isListOf((it) => it === null || isPlace(it)),
+        errorPlace: isPlace,
+        slice: isListOf(isSliceLine),
         unread: isUnread,
         unreached: isUnreached,
       },

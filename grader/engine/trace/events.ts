@@ -4,6 +4,7 @@
  */
 import type { Json, NodeId } from '#contract';
 import type { Micros, OrPlain } from '../base/time.ts';
+import type { Place, SliceLine } from './provenance.ts';
 import type { FieldChange } from './values.ts';
 
 /** Identifies a fact in a run: event number × 2²⁰ + position among the effects of that event (0: the event itself). */
@@ -64,6 +65,8 @@ export interface RanFunction {
   readonly to: number;
   /** The lines that ran, at least in part, in ascending order. */
   readonly lines: readonly number[];
+  /** For some of `lines`, in ascending order: what the line did the last time, such as `next = 3`. */
+  readonly values?: readonly (readonly [line: number, text: string])[];
 }
 
 /** The student's code that no handler of a whole run executed. */
@@ -124,8 +127,12 @@ export type TraceEvent = { readonly n: number; readonly at: OrPlain<Micros> } & 
       readonly file?: string;
       /** In the order in which they were first entered. In a long run, only some events have it. */
       readonly ran?: readonly RanFunction[];
-      /** Only in the handlers that a flood repeats: the line of each effect, or null if it has none. */
-      readonly places?: readonly (NonNullable<NodeError['at']> | null)[];
+      /** Where each effect was made, or null if not in the student's code. In a long run, only some events have it. */
+      readonly places?: readonly (Place | null)[];
+      /** Where `nodeError` arose. */
+      readonly errorPlace?: Place;
+      /** In a counterexample: the lines of this handler on which the failure depends. */
+      readonly slice?: readonly SliceLine[];
       /** At a restart. */
       readonly unread?: Unread;
       /** In the last handler of the student's nodes. */

@@ -1,4 +1,5 @@
 /** A program's values as JSON data: how they read as text, and how two of them differ. */
+import type { Place } from './provenance.ts';
 
 /** A string is the text of a value without parts: `3`, `"s1"`, `undefined`. */
 export type Value = string | Composite;
@@ -24,6 +25,8 @@ export interface FieldChange {
   readonly value?: Value;
   /** `term 1 → 2`. Absent if the change is not worth listing, such as a field that starts at 0. */
   readonly text?: string;
+  /** Where the handler made the change. Absent if that is not known. */
+  readonly at?: Place;
 }
 
 export const noFields: Composite = { kind: 'object', type: '', entries: [] };

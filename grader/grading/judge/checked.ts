@@ -21,7 +21,7 @@ import type {
 } from '../../engine/trace/values.ts';
 import type * as loader from '../loader/program.ts';
 import * as published from './report.ts';
-import { closed, Ids, nullable, oneOf, violationSchema, Where } from './report-schemas.ts';
+import { closed, Ids, nullable, oneOf, RanFunction, SliceLine, violationSchema, Where } from './report-schemas.ts';
 
 /** `T` without `readonly`, and with its optional properties marked, so that a missing one makes a difference. */
 type Shape<T> = contract.Json extends T
@@ -72,8 +72,15 @@ export const Value = Type.Unsafe<EngineValue>(
 
 export const Composite = schemaOf<EngineComposite>()(compositeOf(Value));
 
+const Place = object({ ...Where.properties, callers: Type.Optional(Type.Array(Where)) });
+
 export const FieldChange = schemaOf<EngineFieldChange>()(
-  object({ path: Type.Array(Type.String()), value: Type.Optional(Value), text: Type.Optional(Type.String()) }),
+  object({
+    path: Type.Array(Type.String()),
+    value: Type.Optional(Value),
+    text: Type.Optional(Type.String()),
+    at: Type.Optional(Place),
+  }),
 );
 
 export const Note = schemaOf<EngineNote>()(
@@ -136,8 +143,10 @@ export const TraceEvent = schemaOf<EngineTraceEvent>()(
       notes: Type.Optional(Type.Array(Note)),
       changes: Type.Optional(Type.Array(FieldChange)),
       file: Type.Optional(Type.String()),
-      ran: Type.Optional(Type.Array(object({ ...range, name: Type.String(), lines: Type.Array(Type.Integer()) }))),
-      places: Type.Optional(Type.Array(Type.Union([Where, Type.Null()]))),
+      ran: Type.Optional(Type.Array(RanFunction)),
+      places: Type.Optional(Type.Array(Type.Union([Place, Type.Null()]))),
+      errorPlace: Type.Optional(Place),
+      slice: Type.Optional(Type.Array(SliceLine)),
       unread: Type.Optional(object({ keys: Ids, readers: Ids })),
       unreached: Type.Optional(object({ ranges: Type.Array(object(range)), prints: Type.Array(Where) })),
     }),

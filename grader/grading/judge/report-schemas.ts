@@ -69,6 +69,30 @@ const FactText = Type.Object(
 /** A line of the student's own source. */
 export const Where = Type.Object({ file: Type.String(), line: Type.Integer() }, closed);
 
+/** See `engine/trace/events.ts`. */
+export const RanFunction = Type.Object(
+  {
+    name: Type.String(),
+    file: Type.String(),
+    from: Type.Integer(),
+    to: Type.Integer(),
+    lines: Type.Array(Type.Integer()),
+    values: Type.Optional(Type.Array(Type.Tuple([Type.Integer(), Type.String()]))),
+  },
+  closed,
+);
+
+/** See `engine/trace/provenance.ts`. */
+export const SliceLine = Type.Object(
+  {
+    ...Where.properties,
+    text: Type.String(),
+    distance: Type.Number(),
+    role: Type.Optional(oneOf('failure', 'origin')),
+  },
+  closed,
+);
+
 /** One call of a function in a property test, and what it printed (`Note` in `engine/trace/events.ts`). */
 const Call = Type.Object(
   {

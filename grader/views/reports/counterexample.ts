@@ -331,6 +331,7 @@ export const commandLines = (label: string, text: string, style: Style): string[
 export function entryLines(entries: readonly Entry[], style: Style, folder = ''): string[] {
   return entries.flatMap((it) => {
     if (it.kind === 'sentence') return labelled(it.label, it.text, style, it.verdict);
+    if (it.kind === 'lines') return it.lines.flatMap((line) => commandLines('', placeText(line, folder), style));
     if (it.kind !== 'source') return commandLines(it.label, it.kind === 'document' ? it.path : it.text, style);
     const remark = it.text === undefined ? [] : labelled('', it.text, style);
     return [...commandLines(it.label, placeText(it.place, folder), style), ...remark];

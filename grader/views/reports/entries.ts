@@ -9,11 +9,30 @@ export interface Place {
   readonly column?: number;
 }
 
+/** A line of the program that a report points to. */
+export interface ShownLine {
+  readonly file: string;
+  readonly line: number;
+  /** Without its indentation. Absent if the reader of the report does not have the program. */
+  readonly source?: string | undefined;
+  /** What happened there. It may be empty. */
+  readonly text: string;
+  /** The number of the event in which that happened, and its node. Absent if the line did not run in a handler. */
+  readonly event?: number | undefined;
+  readonly node?: string | undefined;
+  /** It differs from the earlier version of the program. */
+  readonly isEdited?: boolean | undefined;
+  /** If an edit has broken a step: the lines that this one replaces, or that were deleted before it. */
+  readonly removed?: readonly string[] | undefined;
+}
+
 /** An entry whose label is empty continues the one before it. */
 export type Entry = { readonly label: string } & (
   | { readonly kind: 'sentence'; readonly text: string; readonly verdict?: Verdict | undefined }
   /** `ran`: the function at that place, which a page quotes with the lines that ran. */
   | { readonly kind: 'source'; readonly place: Place; readonly text?: string | undefined; readonly ran?: RanFunction }
+  /** The likeliest to explain the failure first. There are at most eight. */
+  | { readonly kind: 'lines'; readonly lines: readonly ShownLine[] }
   /** `path`: a Markdown file of the course, perhaps with a `#section`. */
   | { readonly kind: 'document'; readonly path: string }
   | { readonly kind: 'command'; readonly text: string }

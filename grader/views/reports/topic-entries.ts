@@ -3,6 +3,7 @@
 import type { TypeProblem } from '../../grading/diagnostics/type-checker.ts';
 import type { EngineNote } from '../../grading/judge/api.ts';
 import type { Counterexample, Failure, GradeReport, OpenedRun, PartResult } from '../../grading/judge/report.ts';
+import type { Baseline, Texts } from '../../grading/work/history.ts';
 import { gradeCommand, lessonPath } from './commands.ts';
 import {
   causeEntries,
@@ -26,6 +27,10 @@ import { testsOfPart, todosOf, todoText } from './unstarted.ts';
 export interface ReportNotes {
   readonly engineNotes?: readonly EngineNote[] | undefined;
   readonly typeErrors?: readonly TypeProblem[] | undefined;
+  /** The source of the program that was graded. */
+  readonly files?: Texts | undefined;
+  /** By the id of a step or a part: the earlier versions with which to compare its failure, the best first. */
+  readonly baselines?: { readonly [id: string]: readonly Baseline[] } | undefined;
 }
 
 export interface TopicEntries {

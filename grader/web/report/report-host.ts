@@ -5,8 +5,6 @@ import type { Topic } from '../../views/reports/topics.ts';
 
 export interface ShownReport extends ReportNotes {
   readonly report: GradeReport;
-  /** The program's source. */
-  readonly files?: { readonly [path: string]: string } | undefined;
   /** Where the counterexamples were saved, for the commands that replay them. Default: they were not saved. */
   readonly runsFolder?: string | undefined;
 }

@@ -103,6 +103,8 @@ function valueOfEntry(entry: Entry, context: LinkContext, hasSource: boolean) {
       return html`<dd>${placeLink(entry.place, context)}<p>${prose(entry.text ?? '')}</p></dd>
         ${code ? html`<dd class="wide">${clickable(code, file, context)}</dd>` : nothing}`;
     }
+    case 'lines':
+      return html`<dd>${entry.lines.map((it) => placeLink(it, context))}</dd>`;
     case 'document':
       return html`<dd>${documentLink(entry.path, context)}</dd>`;
     case 'command':

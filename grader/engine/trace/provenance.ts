@@ -1,0 +1,23 @@
+/** Where in the student's source the things in a run come from. No verdict depends on any of this. */
+
+/** Lines count from 1. */
+export interface SourceLine {
+  readonly file: string;
+  readonly line: number;
+}
+
+/** A line that was running, and the calls that led to it. */
+export interface Place extends SourceLine {
+  /** The innermost first. Absent if the line is in the handler itself. */
+  readonly callers?: readonly SourceLine[];
+}
+
+/** One execution of a line on which a failure depends: a member of its dynamic slice (Korel and Laski, 1988). */
+export interface SliceLine extends SourceLine {
+  /** What happened there, such as `next = NaN`. */
+  readonly text: string;
+  /** How far it is from the failure, in no particular unit. The nearest line is the likeliest to explain it. */
+  readonly distance: number;
+  /** `failure`: it threw, or had the effect that the rule cites. `origin`: a NaN or an `undefined` arose in it. */
+  readonly role?: 'failure' | 'origin';
+}
