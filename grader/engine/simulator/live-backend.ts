@@ -36,6 +36,14 @@ export interface BootedProgram extends StepCounter {
   readonly writtenNames?: { readonly [name: string]: string };
 }
 
+/** What the sites of a program call (`tracer/sites.ts`), each with its number. */
+export interface SiteListener {
+  enter(site: number): void;
+  /** Returns a number, which the program passes to `finish`. An exception skips that call. */
+  begin(site: number): number;
+  finish(begun: number, value: unknown): void;
+}
+
 export interface LoadHooks {
   readonly Node: NodeConstructor;
   readonly todo: (what: string) => never;
@@ -48,6 +56,8 @@ export interface LoadHooks {
   readonly recordsClosures?: boolean;
   /** Called at each probe, in a build that measures coverage. */
   readonly reach?: (probe: number) => void;
+  /** Follows the values in such a build. */
+  readonly sites?: SiteListener;
   /** Called when module-level code starts, so that its position is known if it throws. */
   readonly started?: (booted: BootedProgram) => void;
 }

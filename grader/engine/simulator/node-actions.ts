@@ -32,7 +32,7 @@ export class NodeActions {
   /** A program may act only inside a handler; in `status` it may only read. */
   mode: 'outside' | 'handler' | 'status' = 'outside';
   /** For a tracer: called at each effect, while the program is still at its line. */
-  onEffect: (() => void) | undefined;
+  onEffect: ((effect: Effect) => void) | undefined;
 
   constructor(world: WorldView, node: NodeState, handlerName: () => string) {
     this.world = world;
@@ -66,7 +66,7 @@ export class NodeActions {
       );
     }
     run.effects.push(effect);
-    this.onEffect?.();
+    this.onEffect?.(effect);
   }
 
   write(op: WriteOp, lazy: boolean): void {
@@ -112,7 +112,7 @@ export class NodeActions {
 
   text(what: string, value: unknown): string {
     if (typeof value !== 'string')
-      this.nodeError('refused', `${this.handlerName()}: ${what} must be a string, not ${describeType(value)}.`);
+      this.nodeError('refused', `${this.handlerName()}: ${what} must be a string, not ${describeRefused(value)}.`);
     return value;
   }
 
@@ -131,7 +131,7 @@ export class NodeActions {
       this.nodeError(
         'refused',
         `${this.handlerName()}: send() is addressed to ` +
-          `${typeof to === 'string' ? `"${to.slice(0, 40)}"` : describeType(to)}, which is not one of this.nodes ` +
+          `${typeof to === 'string' ? `"${to.slice(0, 40)}"` : describeRefused(to)}, which is not one of this.nodes ` +
           `(${this.world.nodes.slice(0, 5).join(', ')}${this.world.nodes.length > 5 ? ', …' : ''}).` +
           `${to === undefined ? ' This usually means that the id was read from an empty array.' : ''}`,
       );
@@ -163,7 +163,7 @@ export class NodeActions {
       this.nodeError(
         'refused',
         `${this.handlerName()}: setTimer("${name}", …) takes milliseconds from 0 to 10¹², not ` +
-          `${typeof ms === 'number' ? String(ms) : describeType(ms)}.`,
+          `${describeRefused(ms)}.`,
       );
     }
     this.perform({ kind: 'set-timer', name, ms });
@@ -180,11 +180,12 @@ export class NodeActions {
   }
 }
 
-function describeType(value: unknown): string {
-  if (value === null) return 'null';
+/** An argument that was refused: `NaN`, `the string "3"`, `a list`. It never calls the program's code. */
+export function describeRefused(value: unknown): string {
+  if (typeof value === 'string') return `the string ${JSON.stringify(value.slice(0, 40))}`;
   if (Array.isArray(value)) return 'a list';
-  if (typeof value === 'object') return 'an object';
-  return typeof value === 'undefined' ? 'undefined' : `a ${typeof value}`;
+  if (typeof value === 'object' && value !== null) return 'an object';
+  return ['function', 'symbol', 'bigint'].includes(typeof value) ? `a ${typeof value}` : String(value);
 }
 
 const plurals: { readonly [kind in Effect['kind']]: string } = {

@@ -3,7 +3,7 @@
  * that would survive a crash.
  */
 import type { Json, Log, Storage, WriteOptions } from '#contract';
-import type { NodeActions } from './node-actions.ts';
+import { describeRefused, type NodeActions } from './node-actions.ts';
 import type { Store } from './store.ts';
 
 const isLazy = (options: WriteOptions | undefined): boolean => options?.lazy === true;
@@ -96,7 +96,7 @@ export function storageFor(actions: NodeActions, store: Store): Storage {
 function logFor(actions: NodeActions, store: Store, log: string): Log {
   const index = (what: string, value: unknown): number => {
     if (typeof value !== 'number' || !Number.isSafeInteger(value))
-      actions.nodeError('refused', `log("${log}").${what}() takes a whole number.`);
+      actions.nodeError('refused', `log("${log}").${what}() takes a whole number, not ${describeRefused(value)}.`);
     return value;
   };
   const methods = {

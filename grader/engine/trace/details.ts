@@ -3,6 +3,7 @@
  * They are collected by running the program again, and only for a run that is shown.
  */
 import type { HandlerEvent, Note, TraceEvent } from './events.ts';
+import type { SliceLine } from './provenance.ts';
 
 export type Details = Pick<
   HandlerEvent,
@@ -80,10 +81,16 @@ const isSliceLine: Check = (it) =>
   hasShape(it, { ...lineFields, text: isString, distance: Number.isFinite }, { role: isRole });
 const isUnread: Check = (it) => hasShape(it, { keys: isListOf(isString), readers: isListOf(isString) });
 const isUnreached: Check = (it) =>
-  hasShape(it, { ranges: isListOf((range) => hasShape(range, rangeFields)), prints: isListOf(isLine) });
+  hasShape(
+    it,
+    { ranges: isListOf((range) => hasShape(range, rangeFields)), prints: isListOf(isLine) },
+    { functions: isListOf((fn) => hasShape(fn, { ...rangeFields, name: isString })) },
+  );
 
 /** Notes and details come from guests and from files, and neither is trusted. */
 export const areNotes = (value: unknown): value is readonly Note[] => isList(value, isNote);
+
+export const isSlice = (value: unknown): value is readonly SliceLine[] => isList(value, isSliceLine);
 
 export const areDetails = (value: unknown): value is RunDetails =>
   isList(value, (event) =>
@@ -97,7 +104,7 @@ export const areDetails = (value: unknown): value is RunDetails =>
         ran: isListOf(isRanFunction),
         places: isListOf((it) => it === null || isPlace(it)),
         errorPlace: isPlace,
-        slice: isListOf(isSliceLine),
+        slice: isSlice,
         unread: isUnread,
         unreached: isUnreached,
       },

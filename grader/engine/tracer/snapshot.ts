@@ -22,6 +22,22 @@ const GETTER = Symbol();
 /** A value that is printed. A log from `storage` shows its entries. */
 export const snapshotOf = (value: unknown): Value => new Snapshot(true).of(value);
 
+/** How much of a value is read for a text that stands beside a line of code. */
+const BRIEF = { parts: 12, characters: 48 };
+
+/** A short text for an object. `parts`: how many values and keys had to be read. */
+export function briefText(value: object): { readonly text: string; readonly parts: number } {
+  const snapshot = new Snapshot(false, undefined, BRIEF.parts);
+  return { text: valueText(snapshot.of(value), BRIEF.characters), parts: snapshot.parts + snapshot.keys };
+}
+
+/** The size of an array, a Map or a Set, and otherwise undefined. `ofKeys`: how many keys `for … in` finds in it. */
+export function collectionSizeOf(value: unknown, ofKeys = false): number | undefined {
+  if (typeof value !== 'object' || value === null) return undefined;
+  if (Array.isArray(value)) return value.length;
+  return ofKeys ? Object.keys(value).length : (builtIn(Map, 'size', value) ?? builtIn(Set, 'size', value));
+}
+
 interface Fields {
   readonly fields: Composite;
   /** How many values had to be read. */
@@ -44,10 +60,19 @@ export function fieldsOf(node: object, hosted?: readonly string[]): Fields {
   if (hosted === undefined) return snapshotsOf(all, new Map([[node, '[this]']]));
   const ofHost = [node, ...all.flatMap(([key, value]) => (hosted.includes(key) ? [] : [value]))];
   const names = new Map<unknown, string>(ofHost.map((it) => [it, '[host]']));
-  const own = all.filter(([key]) => hosted.includes(key));
+  const owner = ownerOfFields(node, hosted);
+  if (owner !== node) return snapshotsOf(propertiesOf(owner), names.set(owner, '[this]'));
+  return snapshotsOf(
+    all.filter(([key]) => hosted.includes(key)),
+    names,
+  );
+}
+
+/** The object whose properties `fieldsOf` lists. */
+export function ownerOfFields(node: object, hosted: readonly string[] = []): object {
+  const own = hosted.length === 0 ? [] : propertiesOf(node).filter(([key]) => hosted.includes(key));
   const only = own.length === 1 ? own[0]?.[1] : undefined;
-  if (typeof only !== 'object' || only === null) return snapshotsOf(own, names);
-  return snapshotsOf(propertiesOf(only), names.set(only, '[this]'));
+  return typeof only === 'object' && only !== null ? only : node;
 }
 
 /**
@@ -71,11 +96,15 @@ function snapshotsOf(properties: readonly Property[], names: Map<unknown, string
 
 class Snapshot {
   parts = 0;
+  /** How many keys were listed, whether or not their values were read. */
+  keys = 0;
+  private readonly partsMax: number;
   private readonly readsLogs: boolean;
   private readonly names: ReadonlyMap<unknown, string> | undefined;
   private readonly ancestors: object[] = [];
 
-  constructor(readsLogs: boolean, names?: ReadonlyMap<unknown, string>) {
+  constructor(readsLogs: boolean, names?: ReadonlyMap<unknown, string>, partsMax = FIELD_PARTS_MAX) {
+    this.partsMax = partsMax;
     this.readsLogs = readsLogs;
     this.names = names;
   }
@@ -101,6 +130,7 @@ class Snapshot {
       return { kind: 'array', type: type === 'Array' ? '' : type, entries };
     }
     const keys = Object.keys(value);
+    this.keys += keys.length;
     const properties = (prefix: string) =>
       this.entries(keys, keys.length, (key) => [prefix + keyText(key), this.of(propertyOf(value, key))]);
     if (type === 'Object') return this.ofLog(value) ?? { kind: 'object', type: '', entries: properties('') };
@@ -141,7 +171,7 @@ class Snapshot {
   private entries<T>(items: Iterable<T>, size: number, entryOf: (item: T) => Entry): Entry[] {
     const entries: Entry[] = [];
     for (const item of items) {
-      if (entries.length === ENTRIES_MAX || this.parts > FIELD_PARTS_MAX)
+      if (entries.length === ENTRIES_MAX || this.parts > this.partsMax)
         return [...entries, [MORE, `${size - entries.length} more`]];
       entries.push(entryOf(item));
     }
@@ -159,7 +189,7 @@ function distinct(entries: readonly Entry[]): Entry[] {
   });
 }
 
-function primitiveText(value: unknown): string {
+export function primitiveText(value: unknown): string {
   if (typeof value === 'string') return JSON.stringify(clipped(value));
   if (typeof value === 'function') return FUNCTION;
   if (value === GETTER) return '[getter]';
@@ -170,7 +200,8 @@ const clipped = (text: string): string => (text.length > STRING_MAX ? `${text.sl
 
 const keyText = (key: string): string => (/^[\w$#]{1,60}$/.test(key) ? key : primitiveText(key));
 
-function propertyOf(owner: object, key: PropertyKey): unknown {
+/** An own property. It does not call a getter. */
+export function propertyOf(owner: object, key: PropertyKey): unknown {
   const property = Object.getOwnPropertyDescriptor(owner, key);
   return property?.get === undefined ? property?.value : GETTER;
 }

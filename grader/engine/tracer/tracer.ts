@@ -8,7 +8,7 @@ import { listening } from '../simulator/printing.ts';
 import type { Details } from '../trace/details.ts';
 import { type Composite, changesBetween, type FieldChange, noFields } from '../trace/values.ts';
 import { Printer } from './printer.ts';
-import { fieldsOf } from './snapshot.ts';
+import { fieldsOf, ownerOfFields } from './snapshot.ts';
 
 export interface Tracing {
   /** The student's files. Nodes from other files belong to the test or to the solution, and are not traced. */
@@ -17,8 +17,8 @@ export interface Tracing {
   readonly wants: () => boolean;
   /** Called for a handler that is not wanted: whether to report what it prints all the same. Default: no. */
   readonly wantsNotes?: () => boolean;
-  /** Called for a handler that is wanted: whether to report the line of each effect. Default: no. */
-  readonly wantsPlaces?: () => boolean;
+  /** Where the handler that has just run has changed this part of `owner`, which has the node's fields. */
+  readonly placeOfChange?: (owner: object, path: FieldChange['path']) => FieldChange['at'];
   /** Called after each handler that was wanted. `parts`: how many values had to be read. */
   readonly onDetails: (details: Details, parts: number) => void;
 }
@@ -41,8 +41,6 @@ export class Tracer implements NodeBackend {
   private world!: WorldView; // set by `begin`
   /** Those of the last handler, if it was wanted. */
   private details: Details | undefined;
-  /** Those of the running handler, if they are wanted. */
-  private places: NonNullable<Details['places']>[number][] | undefined;
 
   /** `backendOf` makes the backend that would run the program without a tracer. */
   constructor({ fresh, ...program }: LiveProgram, backendOf: (program: LiveProgram) => NodeBackend, tracing: Tracing) {
@@ -61,25 +59,24 @@ export class Tracer implements NodeBackend {
     const run = () => this.backend.handle(node, kind, subject, from);
     const known = this.nodes.get(node.id);
     this.details = undefined;
-    this.places = undefined;
     if (!this.isTraced(node)) return run();
     if (!this.tracing.wants()) {
       if (known !== undefined) known.isStale = true;
       return this.tracing.wantsNotes?.() ? this.reportNotes(node, run) : run();
     }
     const missed = known?.isStale ? this.update(known).changes.map(unlisted) : [];
-    if (this.tracing.wantsPlaces?.()) this.places = [];
     this.listen(node, run);
     const traced = this.nodes.get(node.id) as TracedNode; // it has booted by now
     const { changes, parts } = this.update(traced);
     const isFirstBoot = kind === START && known === undefined;
-    const listed = changes.map((change) => (isFirstBoot && !isNotable(change) ? unlisted(change) : change));
+    const listed = changes.map((change) =>
+      isFirstBoot && !isNotable(change) ? unlisted(change) : this.located(change, traced),
+    );
     const all = [...missed, ...listed];
     const notes = traced.printer.take();
     this.details = {
       ...(notes.length > 0 && { notes }),
       ...(all.length > 0 && { changes: all }),
-      ...(this.places && { places: this.places }),
       ...(kind === START && { file: this.program.classes[node.role]?.hosts ?? this.fileOf(node) }),
     };
     this.tracing.onDetails(this.details, parts);
@@ -112,6 +109,11 @@ export class Tracer implements NodeBackend {
     if (notes.length > 0) this.tracing.onDetails({ notes }, 0);
   }
 
+  private located(change: FieldChange, { boot, hosted }: TracedNode): FieldChange {
+    const at = this.tracing.placeOfChange?.(ownerOfFields(boot.instance ?? {}, hosted), change.path);
+    return at === undefined ? change : { ...change, at };
+  }
+
   private fileOf({ role }: NodeState): string {
     return this.program.classes[role]?.file ?? '';
   }
@@ -131,7 +133,6 @@ export class Tracer implements NodeBackend {
     if (!this.isTraced(node)) return;
     const place = () => ({ at: this.program.where(boot.program?.position() ?? -1), after: node.run.effects.length });
     const printer = new Printer(place, () => this.world.now);
-    boot.actions.onEffect = () => this.places?.push(place().at ?? null);
     // A restart is compared with the state before the crash, which shows what the node has forgotten.
     const fields = this.nodes.get(node.id)?.fields ?? noFields;
     const hosted = this.program.classes[node.role]?.hostedFields;

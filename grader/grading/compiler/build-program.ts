@@ -13,6 +13,7 @@ import { canBeProbed, probesIn, withoutProbes } from './probes.ts';
 import type { BuildResult, Problem } from './program.ts';
 import { checkRestrictions } from './restrictions.ts';
 import { resolveNames } from './scope.ts';
+import { Sites } from './sites.ts';
 import { GAVE_UP, gaveUpOn, type ReadResult, readSource, type SourceFile } from './source-file.ts';
 import { composeMaps, inlineMap, programMap } from './source-maps.ts';
 import { isStateless } from './stateless.ts';
@@ -137,12 +138,14 @@ async function link(input: BuildInput, sources: ReadonlyMap<string, SourceFile>)
   const ordinary = found.flatMap((it) => [...it.probes]);
   const printing = found.flatMap((it) => [...it.prints]);
   const probes = new Map([...ordinary, ...printing].map(([node], number) => [node, number]));
+  const sites = new Sites(isProbed ? handedIn : [], prints.regions);
   files.forEach((name, file) => {
     const source = sources.get(name)!; // `files` are its keys
     const instrumented = instrument(source, isHost(name) ? noPositions : positionsIn(file, positions), {
       ownMembers,
       prints,
       probes,
+      sites,
       isForDebugger: input.sourceRoot !== undefined && isOwn(name),
     });
     const map = input.sourceRoot === undefined ? undefined : composeMaps(instrumented, source);
@@ -172,7 +175,9 @@ async function link(input: BuildInput, sources: ReadonlyMap<string, SourceFile>)
     imports,
     literals: literalsOf({ own, imports }, handedIn, prints),
     stateless,
-    ...(isProbed && { probed: { code, probes: ordinary.map(([, it]) => it), prints: printing.map(([, it]) => it) } }),
+    ...(isProbed && {
+      probed: { code, probes: ordinary.map(([, it]) => it), prints: printing.map(([, it]) => it), sites: sites.list },
+    }),
   };
   if (input.sourceRoot === undefined) return program;
   const maps = [...linked].map(([file, { map }]) => ({ map: map ?? '', line: startLines.get(file) ?? 0 }));

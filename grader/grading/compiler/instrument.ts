@@ -19,10 +19,11 @@ import { measureOf, visitSized } from './native-work.ts';
 import { rewritePow } from './power-operator.ts';
 import type { Prints } from './prints.ts';
 import { revealPrivateFields } from './private-members.ts';
-import { reach } from './probes.ts';
+import { reach, siteHooks } from './probes.ts';
 import { listIterator, replaceMethod } from './replaced-methods.ts';
 import { boundNames, resolveNames } from './scope.ts';
 import { isInert, mayRun, mayThrow, movesPosition, throwsFirst } from './side-effects.ts';
+import type { Sites } from './sites.ts';
 import { placeOf, type SourceFile } from './source-file.ts';
 import { childrenOf, type FunctionNode, isFunction, isLoop, unparenthesised } from './syntax.ts';
 
@@ -48,6 +49,7 @@ interface Options {
   readonly prints: Prints;
   /** The statements and expressions that report when they are reached, each with its number (`probes.ts`). */
   readonly probes: ReadonlyMap<AnyNode, number>;
+  readonly sites: Pick<Sites, 'values' | 'bodies'>;
   /**
    * Lets a debugger pause at the start of any function (`BootedProgram.pauses`). Positions and calls are not tracked,
    * because each of those statements would be one more step for the user.
@@ -124,6 +126,7 @@ class Instrumenter {
   private visit(node: AnyNode, fn: FunctionNode | undefined): void {
     const probe = this.options.probes.get(node);
     if (probe !== undefined && !isStatement(node)) this.wrap(node, `(${reach}(${probe}),`, ')');
+    this.reportSite(node);
     if (this.options.prints.regions.has(node)) this.wrap(node, `$lockstep_print(${this.positionOf(node)},()=>(`, '))');
     this.names.visit(node);
     this.closures.visit(node);
@@ -155,6 +158,15 @@ class Instrumenter {
     }
   }
 
+  private reportSite(node: AnyNode): void {
+    const { values, bodies } = this.options.sites;
+    if (node.type === 'Property' && node.shorthand && values.has(node.value))
+      this.text.appendRight(node.start, `${this.source.js.slice(node.start, node.end)}:`);
+    if (isStatement(node)) return;
+    if (bodies.has(node)) this.wrap(node, `(${siteHooks.enter}(${bodies.get(node)}),`, ')');
+    if (values.has(node)) this.wrap(node, beginSite(values.get(node)), '))');
+  }
+
   private chargeSizes(node: AnyNode, isWanted: (part: AnyNode) => boolean): void {
     visitSized(node, (part, steps) => {
       const charge = measureOf(part, node);
@@ -173,6 +185,8 @@ class Instrumenter {
     if (node.type === 'BlockStatement') return this.statements(node.body, fn);
     const probe = this.options.probes.get(node);
     if (probe !== undefined) this.wrap(node, `${alone ? '{' : ''}${reach}(${probe});`, alone ? '}' : '');
+    const bareReturn = this.options.sites.values.get(node);
+    if (bareReturn !== undefined) this.wrap(node, `{${beginSite(bareReturn)}void 0));`, '}');
     if (node.type === 'ReturnStatement' && fn !== undefined) return this.return(node, fn);
     const place = throwsFirst(node) ? this.moveTo(locatedPartOf(node)) : '';
     if (alone) this.wrap(node, `{${place}`, '}');
@@ -234,7 +248,9 @@ class Instrumenter {
   private function(fn: FunctionNode): void {
     for (const parameter of fn.params) this.parameter(parameter);
     const prologue = this.prologue(fn);
-    if (fn.body.type === 'BlockStatement') this.text.appendLeft(fn.body.start + 1, prologue);
+    const site = this.options.sites.bodies.get(fn.body);
+    const entry = site === undefined ? '' : `${siteHooks.enter}(${site});`;
+    if (fn.body.type === 'BlockStatement') this.text.appendLeft(fn.body.start + 1, entry + prologue);
     if (isInert(fn)) return this.visit(fn.body, undefined);
     const enter = this.enter(fn);
     if (fn.body.type !== 'BlockStatement') return this.expressionBody(fn.body, prologue + enter, fn);
@@ -366,6 +382,8 @@ class Instrumenter {
     this.visit(node.argument, fn);
   }
 }
+
+const beginSite = (site: number | undefined): string => `${siteHooks.finish}(${siteHooks.begin}(${site}),(`;
 
 const isStatement = ({ type }: AnyNode): boolean => type.endsWith('Statement') || type.endsWith('Declaration');
 

@@ -7,6 +7,7 @@
  * So it must never decide whether code runs, and a print that reaches such a function stops counting as one.
  */
 import type { AnyNode, CallExpression, MemberExpression, Program } from 'acorn';
+import { mutators } from '../../engine/tracer/sites.ts';
 import { assertMembers } from './built-in-modules.ts';
 import { type Callee, Callees, ownNodesIn } from './callees.ts';
 import type { SourceFile } from './source-file.ts';
@@ -41,8 +42,6 @@ const copiers = words('concat entries filter from keys map slice split values');
 const pureGlobals = words(
   'Array Boolean Date Error Map Number Set String isFinite isNaN parseFloat parseInt structuredClone',
 );
-/** These change only the collection that they are called on. */
-const mutators = words('add clear copyWithin delete fill pop push reverse set shift sort splice unshift');
 /** The other methods of the language and of `#contract` that have an effect. A program may use these names too. */
 const actions = words(
   'append apply broadcast call cancelTimer discardBefore exec next output put random reduceRight return send ' +

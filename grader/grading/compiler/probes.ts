@@ -10,20 +10,25 @@ export interface Probes {
   readonly prints: Map<AnyNode, PrintProbe>;
 }
 
-/** The name of the function that a probe calls. */
+/** The name of the function that a probe calls, and the names of those that a site calls (`sites.ts`). */
 export const reach = '$lockstep_reach';
+export const siteHooks = { enter: '$lockstep_enter', begin: '$lockstep_begin', finish: '$lockstep_finish' } as const;
 
 /**
- * Turns each probe into a constant, which costs nothing. No string in the code may contain `reach`. esbuild writes 1000
- * as 1e3.
+ * Turns each probe into a constant, and each site into parentheses, which cost nothing. No string in the code may
+ * contain the name of a hook. esbuild writes 1000 as 1e3.
  */
-export const withoutProbes = (code: string): string => code.replace(/\$lockstep_reach\([\de]+\)/g, '0');
+export const withoutProbes = (code: string): string =>
+  code
+    .replace(/\$lockstep_(?:reach|enter)\([\de]+\)/g, '0')
+    .replace(/\$lockstep_finish\(\$lockstep_begin\([\de]+\),/g, '(');
 
 /**
- * False if probes could break a file that works without them. Removing them would also change a string that looks like
- * one, and their parentheses make deeply nested code much deeper.
+ * False if probes and sites could break a file that works without them. Removing them would also change a string that
+ * looks like one, and their parentheses make deeply nested code much deeper.
  */
-export const canBeProbed = ({ js, ast }: SourceFile): boolean => !js.includes(reach) && !isDeeplyNested(ast);
+export const canBeProbed = ({ js, ast }: SourceFile): boolean =>
+  ![reach, ...Object.values(siteHooks)].some((name) => js.includes(name)) && !isDeeplyNested(ast);
 
 /** `printing`: the code that only prints. */
 export function probesIn(source: SourceFile, printing: ReadonlySet<AnyNode>): Probes {
@@ -62,7 +67,7 @@ export function probesIn(source: SourceFile, printing: ReadonlySet<AnyNode>): Pr
 }
 
 /** esbuild gives no source position to the `if` of an `else if`, nor to every opening parenthesis. */
-function startOf(node: AnyNode): number {
+export function startOf(node: AnyNode): number {
   if (node.type === 'IfStatement') return node.test.start;
   if (node.type === 'ParenthesizedExpression') return startOf(node.expression);
   const first = node.type.endsWith('Expression') && childrenOf(node).find(({ start }) => start === node.start);

@@ -1,6 +1,7 @@
 /** What a build takes and returns. */
 
 import type { Literals } from '../../engine/simulator/inputs.ts';
+import type { Site } from '../../engine/tracer/sites.ts';
 import type { Problem } from '../loader/program.ts';
 
 export type { Problem, Program } from '../loader/program.ts';
@@ -23,13 +24,14 @@ export interface PrintProbe extends Probe {
   readonly isCall: boolean;
 }
 
-/** The same program, but it reports each probe that it reaches (`LoadHooks.reach`), and so runs more slowly. */
+/** The same program, but it reports its probes and sites (`LoadHooks.reach` and `sites`), and so runs more slowly. */
 export interface ProbedProgram {
   readonly code: string;
   /** By number. */
   readonly probes: readonly Probe[];
   /** Their numbers follow those of `probes`. */
   readonly prints: readonly PrintProbe[];
+  readonly sites: readonly Site[];
 }
 
 export interface BuiltProgram {

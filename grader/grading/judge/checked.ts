@@ -148,7 +148,13 @@ export const TraceEvent = schemaOf<EngineTraceEvent>()(
       errorPlace: Type.Optional(Place),
       slice: Type.Optional(Type.Array(SliceLine)),
       unread: Type.Optional(object({ keys: Ids, readers: Ids })),
-      unreached: Type.Optional(object({ ranges: Type.Array(object(range)), prints: Type.Array(Where) })),
+      unreached: Type.Optional(
+        object({
+          ranges: Type.Array(object(range)),
+          functions: Type.Optional(Type.Array(object({ ...range, name: Type.String() }))),
+          prints: Type.Array(Where),
+        }),
+      ),
     }),
     object({
       ...moment,

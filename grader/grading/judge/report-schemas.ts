@@ -98,6 +98,8 @@ const Call = Type.Object(
   {
     args: Type.Array(Type.Unsafe<Json>(Type.Unknown())),
     notes: Type.Array(Type.Object({ text: Type.String(), at: Type.Optional(Where), after: Type.Integer() }, closed)),
+    /** For a call that fails: the lines on which its result depends. */
+    slice: Type.Optional(Type.Array(SliceLine)),
   },
   closed,
 );

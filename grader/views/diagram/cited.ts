@@ -1,5 +1,6 @@
 /** The events that a report's words point to, and that its diagram must therefore draw. */
 import { citedEvents } from '../../engine/trace/describe.ts';
+import { ineffectiveDeliveries } from '../../engine/trace/ineffective.ts';
 import type { Counterexample } from '../../grading/judge/report.ts';
 
 export type CitingRun = Pick<Counterexample, 'events' | 'facts' | 'focus' | 'wait'> &
@@ -9,6 +10,23 @@ export function citedIn({ events, facts, focus, wait, because, diagnosis, cause 
   const inWords = [because, wait?.duty, wait?.instead, diagnosis, cause].flatMap((sentence) =>
     citedEvents(sentence ?? ''),
   );
-  const numbers = new Set([...facts.map(({ event }) => event), focus, ...inWords]);
+  const [repeated] = wait === undefined || wait.instead !== undefined ? [] : ineffectiveDeliveries(events, wait);
+  const numbers = new Set([
+    ...facts.map(({ event }) => event),
+    focus,
+    ...inWords,
+    ...nearestInSlice(events),
+    repeated?.n,
+  ]);
   return events.flatMap(({ n }) => (numbers.has(n) ? n : []));
 }
+
+/** The slice often leads to an event that no rule cites, in which the wrong value arose. */
+const SLICE_LINES = 3;
+
+const nearestInSlice = (events: CitingRun['events']): number[] =>
+  events
+    .flatMap((it) => (it.kind === 'handler' ? (it.slice ?? []).map(({ distance }) => ({ n: it.n, distance })) : []))
+    .sort((a, b) => a.distance - b.distance || b.n - a.n)
+    .slice(0, SLICE_LINES)
+    .map(({ n }) => n);

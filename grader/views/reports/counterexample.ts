@@ -20,10 +20,12 @@ import { type DrawnRun, drawnEvents, type KeyEvents, keyEvents, predecessors } f
 import { waitEvents } from '../diagram/wait-events.ts';
 import { pictureLines } from '../picture/lines.ts';
 import { gradeCommand } from './commands.ts';
-import { type Entry, entry, placeText } from './entries.ts';
-import { ranEntries, unprintedWords, unreadWords } from './executed.ts';
+import { type Entry, entry, type LinesEntry, placeText } from './entries.ts';
+import { unprintedWords, unreadWords } from './executed.ts';
+import { type FailureLines, failureLines } from './failure-lines.ts';
 import { clip, countRepeats, hang, padEnd } from './layout.ts';
 import { metricWords } from './metrics.ts';
+import { sourceLines } from './source-lines.ts';
 import { count, plural, type Style, sanitised } from './style.ts';
 import { endRows, roundCaption, waitCaptions, waitWords } from './wait-words.ts';
 
@@ -78,6 +80,8 @@ export function counterexampleLines(
   ];
 }
 
+const noLines: FailureLines = { regression: [], evidence: [] };
+
 /** The run with one line for each event, and then the verdict, which is where a terminal leaves the reader. */
 export function briefLines(run: Counterexample, verdict: Verdict, style: Style): string[] {
   const drawn = drawnEvents(run);
@@ -87,7 +91,10 @@ export function briefLines(run: Counterexample, verdict: Verdict, style: Style):
     numbers.size === 0 ? [] : diagramLines(onlyEvents(run.events, numbers), run, style, { isBrief: true });
   return [
     ...(diagram.length === 0 ? [] : [...captionLines(run.caveat, style), ...diagram, '']),
-    ...entryLines([...claimEntries(run, verdict), ...entry.sentence('Likely cause', run.cause)], style),
+    ...entryLines(
+      [...claimEntries(run, verdict, [], run.property, noLines), ...entry.sentence('Likely cause', run.cause)],
+      style,
+    ),
   ];
 }
 
@@ -100,18 +107,20 @@ export function claimEntries(
   verdict: Verdict,
   engineNote: Entry[] = [],
   heading = counterexample.property,
+  { regression, evidence }: FailureLines = failureLines(counterexample),
 ): Entry[] {
-  const { rule, source, because, wait, property, where, diagnosis } = counterexample;
+  const { rule, source, because, wait, property, diagnosis } = counterexample;
   // A failure that needs a liberty is listed under the convention that it costs, and not under the broken rule.
   const ruleName = heading === property ? '' : `${property}: `;
   return [
+    ...regression,
     ...entry.sentence('Rule', rule && ruleName + ruleWords(rule, source)),
     ...entry.sentence(verdictLabel(verdict, counterexample), because, verdict),
     ...entry.sentence('Waiting', wait && waitWords(counterexample, wait)),
     ...entry.sentence('Instead', wait?.instead),
     ...(property === null ? engineNote : []),
-    ...entry.source('Where', where),
     ...entry.sentence('Diagnosis', diagnosis),
+    ...evidence,
   ];
 }
 
@@ -127,11 +136,10 @@ export function callEntries(call: Counterexample['call']): Entry[] {
 export const ruleWords = (rule: string, source: string | null): string =>
   source === null ? rule : `${rule.replace(/\.$/, '')} (${source}).`;
 
-/** Why it may have happened, and where to look. */
+/** Why it may have happened. */
 export const causeEntries = (run: Counterexample): Entry[] => [
   ...entry.sentence('Not read', unreadWords(run)),
   ...entry.sentence('Likely cause', run.cause),
-  ...ranEntries(run),
   ...entry.sentence('Not printed', unprintedWords(run)),
 ];
 
@@ -331,11 +339,16 @@ export const commandLines = (label: string, text: string, style: Style): string[
 export function entryLines(entries: readonly Entry[], style: Style, folder = ''): string[] {
   return entries.flatMap((it) => {
     if (it.kind === 'sentence') return labelled(it.label, it.text, style, it.verdict);
-    if (it.kind === 'lines') return it.lines.flatMap((line) => commandLines('', placeText(line, folder), style));
+    if (it.kind === 'lines') return [...labelled(it.label, linesCaption(it), style), ...sourceLines(it, style, folder)];
     if (it.kind !== 'source') return commandLines(it.label, it.kind === 'document' ? it.path : it.text, style);
     const remark = it.text === undefined ? [] : labelled('', it.text, style);
     return [...commandLines(it.label, placeText(it.place, folder), style), ...remark];
   });
+}
+
+function linesCaption({ since }: LinesEntry): string {
+  if (since === undefined) return 'these lines, and what happened at them:';
+  return `these lines (+ marks your changes since ${since.length === 1 ? `part ${since}` : since} worked):`;
 }
 
 export function runWords(test: FailedTest): string {

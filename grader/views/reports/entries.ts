@@ -26,13 +26,20 @@ export interface ShownLine {
   readonly removed?: readonly string[] | undefined;
 }
 
+export interface LinesEntry {
+  readonly kind: 'lines';
+  /** The likeliest to explain the failure first. There are at most eight. */
+  readonly lines: readonly ShownLine[];
+  /** The step or the part that has passed with the earlier version. Absent if no line needs a mark for an edit. */
+  readonly since?: string | undefined;
+}
+
 /** An entry whose label is empty continues the one before it. */
 export type Entry = { readonly label: string } & (
   | { readonly kind: 'sentence'; readonly text: string; readonly verdict?: Verdict | undefined }
   /** `ran`: the function at that place, which a page quotes with the lines that ran. */
   | { readonly kind: 'source'; readonly place: Place; readonly text?: string | undefined; readonly ran?: RanFunction }
-  /** The likeliest to explain the failure first. There are at most eight. */
-  | { readonly kind: 'lines'; readonly lines: readonly ShownLine[] }
+  | LinesEntry
   /** `path`: a Markdown file of the course, perhaps with a `#section`. */
   | { readonly kind: 'document'; readonly path: string }
   | { readonly kind: 'command'; readonly text: string }

@@ -1,11 +1,11 @@
 /** What a report says about the code that a run executed, and about the code that it did not. */
-import { citedEvents, name } from '../../engine/trace/describe.ts';
+import { name } from '../../engine/trace/describe.ts';
 import type { HandlerEvent, RanFunction, TraceEvent, Unreached } from '../../engine/trace/events.ts';
 import { typeOf, word } from '../../engine/trace/short.ts';
 import { listOf, mentions } from '../../engine/trace/text.ts';
 import type { Counterexample } from '../../grading/judge/report.ts';
 import { payloadOf } from '../diagram/payload.ts';
-import { type Entry, placeText } from './entries.ts';
+import { placeText } from './entries.ts';
 import { handlerNames } from './handlers.ts';
 
 type Run = { readonly events: readonly TraceEvent[] };
@@ -14,13 +14,13 @@ const NAMES_MAX = 10;
 const PRINTS_MAX = 3;
 
 /** "Server.onTimer" → "onTimer" */
-const shortName = (full: string): string => full.slice(full.lastIndexOf('.') + 1);
+export const shortName = (full: string): string => full.slice(full.lastIndexOf('.') + 1);
 
 /** Lists the first `most`, and counts the others. */
-const listed = (items: readonly string[], most: number): string =>
+export const listed = (items: readonly string[], most: number): string =>
   listOf(items.length > most ? [...items.slice(0, most), `${items.length - most} more`] : items);
 
-const asCode = (name: string): string => `\`${name}\``;
+export const asCode = (name: string): string => `\`${name}\``;
 
 /**
  * The function that deals with this kind of event. Programs usually name it after the message or the request, as in
@@ -44,41 +44,6 @@ export function mainFunctionOf({ cause, ran = [] }: HandlerEvent): RanFunction |
 }
 
 /**
- * The code of the handler that broke the rule and, if the likely cause points only to other events, of the last of
- * those at the same node. At another node, it is too often that of an innocent receiver. An exception has its own
- * line, which says more.
- */
-export function ranEntries({ events, focus, where, cause }: Counterexample): Entry[] {
-  const handlers = events.filter((it) => it.kind === 'handler');
-  const focused = handlers.find(({ n }) => n === focus);
-  if (where !== null || focused === undefined) return [];
-  const cited = citedEvents(cause ?? '');
-  const own = handlers.filter(({ node }) => node === focused.node);
-  const blamed = cited.includes(focused.n) ? undefined : own.findLast(({ n }) => cited.includes(n));
-  return own.filter((it) => it === blamed || it === focused).flatMap(entriesOf);
-}
-
-function entriesOf(event: HandlerEvent): Entry[] {
-  const main = mainFunctionOf(event);
-  if (main === undefined) return [];
-  // If there are too many, those that did the most stay.
-  const { ran = [] } = event;
-  const largest = ran.toSorted((a, b) => Number(b === main) - Number(a === main) || b.lines.length - a.lines.length);
-  const kept = new Set(largest.slice(0, NAMES_MAX));
-  // The place is that of the first name.
-  const names = new Set([main, ...ran.filter((it) => kept.has(it)), ...ran].map((it) => asCode(shortName(it.name))));
-  const place = { file: main.file, line: main.from };
-  const source = { kind: 'source', label: `Ran in #${event.n}`, place } as const;
-  const text = listed([...names], NAMES_MAX);
-  // We know after which effect the node crashed, but not on which line.
-  return [
-    event.cut?.lost
-      ? { ...source, text: `${text} (or only the part before the crash)` }
-      : { ...source, text, ran: main },
-  ];
-}
-
-/**
  * "After the restart in #9, a1 never read `state` from its storage; `recover` never ran." Only for a node that the
  * failure is about, because another may simply have had no use for the key.
  */
@@ -97,7 +62,7 @@ export function unreadWords({ events, facts, because, wait }: Counterexample): s
 }
 
 /** Undefined if the run does not say which code it executed. */
-function unreachedIn({ events }: Run): Unreached | undefined {
+export function unreachedIn({ events }: Run): Unreached | undefined {
   const last = events.findLast((it) => it.kind === 'handler' && it.unreached !== undefined);
   return last?.kind === 'handler' ? last.unreached : undefined;
 }

@@ -3,7 +3,9 @@ import type { GradeReport, NextStep } from '../../grading/judge/report.ts';
 import { gradeCommand, lessonPath } from './commands.ts';
 import { causeEntries, verdictLabel } from './counterexample.ts';
 import { type Entry, entry } from './entries.ts';
+import { failureLines } from './failure-lines.ts';
 import { plural } from './style.ts';
+import type { Versions } from './where-to-look.ts';
 
 /** "A1 to A3 work. Next: A4." */
 export function stepWords({ id, done, isNext, isAttempted }: NextStep): string {
@@ -48,10 +50,16 @@ const OTHER_DESIGN =
   'The tests of this part found nothing wrong in this run. If your design differs on purpose, go on to the next part.';
 
 /** `diagnostics`: the entries about warnings and type errors. */
-export function stepEntries(report: GradeReport, step: NextStep, engineNote: Entry[], diagnostics: Entry[]): Entry[] {
+export function stepEntries(
+  report: GradeReport,
+  step: NextStep,
+  engineNote: Entry[],
+  diagnostics: Entry[],
+  versions: Versions,
+): Entry[] {
   const rerun = gradeCommand(report, `--test ${step.check.id}`);
   return [
-    ...checkEntries(step, engineNote),
+    ...checkEntries(step, engineNote, versions),
     ...diagnostics,
     ...workEntries(step),
     ...(mayBeOtherDesign(report, step) ? entry.sentence('Note', OTHER_DESIGN) : []),
@@ -61,19 +69,24 @@ export function stepEntries(report: GradeReport, step: NextStep, engineNote: Ent
 }
 
 /** Why the check does not pass. A todo is listed with the work that is left. */
-function checkEntries({ failure, check, isAttempted }: NextStep, engineNote: Entry[]): Entry[] {
-  const { id, verdict, because, where, counterexample } = failure;
+function checkEntries(
+  { id: step, failure, check, isAttempted }: NextStep,
+  engineNote: Entry[],
+  versions: Versions,
+): Entry[] {
+  const { id, verdict, because, counterexample } = failure;
   if (verdict === 'todo') return entry.sentence('Not yet', 'The check of this step stops at a todo.');
   const isOwnRule = check.id.startsWith(id);
   if (counterexample === null || !isAttempted) return entry.sentence('Not yet', because);
-  const instead = entry.sentence('Instead', counterexample.wait?.instead);
-  if (isOwnRule)
-    return [...entry.sentence('Problem', because, 'violated'), ...instead, ...causeEntries(counterexample)];
+  const { regression, evidence } = failureLines(counterexample, versions, step);
   return [
-    ...entry.sentence(verdictLabel(verdict, counterexample), because, verdict),
-    ...instead,
-    ...engineNote,
-    ...entry.source('Where', where),
+    ...regression,
+    ...(isOwnRule
+      ? entry.sentence('Problem', because, 'violated')
+      : entry.sentence(verdictLabel(verdict, counterexample), because, verdict)),
+    ...entry.sentence('Instead', counterexample.wait?.instead),
+    ...(isOwnRule ? [] : engineNote),
+    ...evidence,
     ...causeEntries(counterexample),
   ];
 }

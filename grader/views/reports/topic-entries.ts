@@ -18,6 +18,7 @@ import {
 } from './counterexample.ts';
 import { diagnosticEntries } from './diagnostics.ts';
 import { type Entry, entry } from './entries.ts';
+import { failureLines } from './failure-lines.ts';
 import { nextStepOf, stepEntries, stepWords } from './next-step.ts';
 import { plural, type Style, sanitised, standingOf } from './style.ts';
 import { openRules, type Topic } from './topics.ts';
@@ -62,7 +63,7 @@ export const demonstrationEntries = (run: Counterexample): TopicEntries => ({
 export function topicEntries(
   report: GradeReport,
   topic: Exclude<Topic, { kind: 'problems' }>,
-  { engineNotes = [], typeErrors = [] }: ReportNotes,
+  { engineNotes = [], typeErrors = [], files, baselines = {} }: ReportNotes,
   style: Pick<Style, 'unicode' | 'ellipsis'>,
   engine = 'Node.js',
 ): TopicEntries {
@@ -80,7 +81,11 @@ export function topicEntries(
       const { step } = topic;
       // A step that has not been written yet needs no other explanation.
       const { cause, others } = diagnose(step.isAttempted ? step.failure : undefined);
-      return { ...noEntries, typeError: cause, claim: stepEntries(report, step, engineNoteOf(step.check.id), others) };
+      return {
+        ...noEntries,
+        typeError: cause,
+        claim: stepEntries(report, step, engineNoteOf(step.check.id), others, { files, baselines: baselines[step.id] }),
+      };
     }
     case 'failure': {
       const { id, verdict, because, where } = topic.failure;
@@ -90,9 +95,13 @@ export function topicEntries(
         const claim = [...entry.sentence('Problem', because, verdict), ...entry.source('Where', where)];
         return { ...noEntries, typeError: cause, claim, advice: others };
       }
+      // Once the lesson is over, a step that breaks comes after the failures of its part.
+      const step = nextStepOf(report, topic.part.id)?.id;
+      const versions = { files, baselines: baselines[step ?? topic.part.id] };
+      const lines = failureLines(test.counterexample, versions, step);
       return {
         typeError: cause,
-        claim: claimEntries(test.counterexample, verdict, engineNoteOf(id), id),
+        claim: claimEntries(test.counterexample, verdict, engineNoteOf(id), id, lines),
         advice: [...others, ...causeEntries(test.counterexample)],
         about: aboutEntries(test),
       };

@@ -12,6 +12,7 @@ import {
   sentenceOf,
 } from '../../../engine/trace/violation-data.ts';
 import type { PropertyTest } from '../../course/suite.ts';
+import type { CallAnswer } from '../../sandbox/guest/messages.ts';
 import type { Call } from '../report-schemas.ts';
 import { passed, type RuleVerdict, violated, withError } from '../verdict.ts';
 import type { Runner } from '../workers/guest-runner.ts';
@@ -32,6 +33,7 @@ interface Wrong {
   readonly failure: FailureKind;
   readonly kind?: AnyViolationKind | undefined;
   readonly args: readonly Json[];
+  readonly answer: CallAnswer;
 }
 
 /** Finds the smallest failing case: the first in the table, or the one fast-check shrinks to. */
@@ -42,7 +44,7 @@ export function judgePropertyTest(propertyTest: PropertyTest, seed: number, runn
     tried++;
     const answer = runner.call(propertyTest, args);
     if (answer.kind === 'node-error') {
-      return { ruleVerdict: withError(answer.nodeError), failure: nodeErrorFailure(answer.nodeError), args };
+      return { ruleVerdict: withError(answer.nodeError), failure: nodeErrorFailure(answer.nodeError), args, answer };
     }
     const description = propertyTest.check(args, answer.value);
     if (description === undefined) return undefined;
@@ -50,7 +52,13 @@ export function judgePropertyTest(propertyTest: PropertyTest, seed: number, runn
       throw wrongResult('`check`', description, 'what is wrong with the answer, or undefined if it is correct');
     const { kind } = kindAndDetailsOf(description);
     const sentence = `${callText(propertyTest, args)} returned ${JSON.stringify(answer.value)}: ${sentenceOf(description)}`;
-    return { ruleVerdict: violated(sentence), failure: ruleFailure(propertyTest.ownRule, sentence), kind, args };
+    return {
+      ruleVerdict: violated(sentence),
+      failure: ruleFailure(propertyTest.ownRule, sentence),
+      kind,
+      args,
+      answer,
+    };
   };
 
   if ('table' in propertyTest.cases) {
@@ -82,7 +90,10 @@ export function judgePropertyTest(propertyTest: PropertyTest, seed: number, runn
       tried = details.numRuns;
     }
   }
-  const call = last && tracedCall(propertyTest, last.args, runner).call;
+  const traced = last && tracedCall(propertyTest, last.args, runner);
+  // The slice must not explain another result than the one that was graded.
+  const isSame = last && traced?.ending === endingOf(propertyTest, last.args, last.answer);
+  const call = traced && { ...traced.call, ...(isSame && { slice: traced.slice }) };
   return { ruleVerdict: last?.ruleVerdict ?? passed, tried, failure: last?.failure, kind: last?.kind, call };
 }
 
@@ -93,17 +104,20 @@ export function sampleCall(propertyTest: PropertyTest, seed: number, runner: Run
     'table' in cases
       ? cases.table.at((seed - 1) % cases.table.length)
       : fc.sample(cases.arbitrary, { seed, numRuns: 1 })[0];
-  return tracedCall(propertyTest, args ?? [], runner);
+  const { call, ending } = tracedCall(propertyTest, args ?? [], runner);
+  return { call, ending };
 }
 
-function tracedCall(propertyTest: PropertyTest, args: readonly Json[], runner: Runner): { call: Call; ending: string } {
+function tracedCall(propertyTest: PropertyTest, args: readonly Json[], runner: Runner) {
   const answer = runner.call(propertyTest, args, true);
-  const ending =
-    answer.kind === 'answered'
-      ? `${callText(propertyTest, args)} returned ${JSON.stringify(answer.value)}.`
-      : answer.nodeError.text;
-  return { call: { args: [...args], notes: [...(answer.notes ?? [])] }, ending };
+  const call: Call = { args: [...args], notes: [...(answer.notes ?? [])] };
+  return { call, ending: endingOf(propertyTest, args, answer), slice: [...(answer.slice ?? [])] };
 }
+
+const endingOf = (propertyTest: PropertyTest, args: readonly Json[], answer: CallAnswer): string =>
+  answer.kind === 'answered'
+    ? `${callText(propertyTest, args)} returned ${JSON.stringify(answer.value)}.`
+    : answer.nodeError.text;
 
 const callText = (propertyTest: PropertyTest, args: readonly Json[]): string =>
   `${propertyTest.call.export}(${args.map((arg) => JSON.stringify(arg)).join(', ')})`;

@@ -8,6 +8,7 @@ import { filesOf, type ModelCheck, type Suite, type Test, testsAndChecks } from 
 import { sampleCall } from '../kinds/judge-property-test.ts';
 import type { Failure, GradeReport, OpenedRun } from '../report.ts';
 import { openedRunOf, type ReplayedRun, replayRecorded, savedRunOf, transcriptOf } from '../runs/counterexample.ts';
+import { criterionOf } from '../runs/criterion.ts';
 import { detailSizes, importantIn, withTracedDetails } from '../runs/details.ts';
 import { withLoopLines } from '../runs/endless.ts';
 import { unlessStopped } from '../runs/shrink-counterexample.ts';
@@ -34,8 +35,8 @@ export function withShownRuns(report: GradeReport, job: LabJob, suite: Suite, se
     if (!found?.events.length || test === undefined || test.kind === 'property-test') return failure;
     const run = savedRunOf(found) ?? { seed: found.seed ?? job.seed ?? 1, choices: job.choices ?? [] };
     const isLoop = isCutOff(failure.id);
-    const located = isLoop ? found.facts.map(({ event }) => event) : [];
-    const request = { run, size, important: importantIn(found), located };
+    const criterion = criterionOf(found);
+    const request = { run, size, important: importantIn(found, criterion), criterion };
     const counterexample = attempt((runner) => withTracedDetails(found, test, request, runner)) ?? found;
     if (!isLoop) return { ...failure, counterexample };
     const withLines = withLoopLines(counterexample);

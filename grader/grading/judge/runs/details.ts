@@ -2,8 +2,10 @@
 import type { Json } from '#contract';
 import { canonical } from '../../../engine/model-checker/nodes/canonical.ts';
 import { isFault } from '../../../engine/trace/awaited.ts';
-import { citedEvents } from '../../../engine/trace/describe.ts';
 import { type RunDetails, withDetails } from '../../../engine/trace/details.ts';
+import { eventOf } from '../../../engine/trace/events.ts';
+import { hashesOf } from '../../../engine/trace/same-run.ts';
+import type { SliceCriterion } from '../../../engine/tracer/slice.ts';
 import type { WorldTest } from '../../course/make-world.ts';
 import type { TraceRequest } from '../../sandbox/guest/trace.ts';
 import type { Counterexample } from '../report.ts';
@@ -17,24 +19,29 @@ export const detailSizes = { usual: 200_000, named: 4_000_000 };
 const AFTER_WAIT_BEGAN = 40;
 
 /** `TraceRequest.important` for a counterexample. */
-export function importantIn({ needed, facts, wait, focus, cause, events }: Counterexample): number[] {
+export function importantIn({ needed, wait, events }: Counterexample, criterion: SliceCriterion): number[] {
   const since = wait?.since ?? null;
   const waiting = since === null ? [] : Array.from({ length: AFTER_WAIT_BEGAN }, (_, i) => since + i);
   const restarts = events.filter((it) => it.kind === 'handler' && isFault(it)).map(({ n }) => n);
-  const others = needed ?? [...restarts, ...waiting, ...facts.map(({ event }) => event)];
-  return [...others, ...citedEvents(cause ?? ''), ...(focus === undefined ? [] : [focus])];
+  const others = needed ?? [...restarts, ...waiting];
+  const { effects, statuses, handlers } = criterion;
+  return [
+    ...others,
+    ...[...handlers, ...statuses].map(({ event }) => event),
+    ...effects.map(({ ref }) => eventOf(ref)),
+  ];
 }
 
 export function withTracedDetails<T extends Pick<Counterexample, 'events' | 'transcript'>>(
   shown: T,
   test: WorldTest,
-  request: Pick<TraceRequest, 'run' | 'size' | 'important' | 'located'>,
+  request: Pick<TraceRequest, 'run' | 'size' | 'important' | 'criterion'>,
   runner: Runner,
 ): T {
   const first = shown.events[0]?.n;
   const last = shown.events.at(-1)?.n;
   if (first === undefined || last === undefined) return shown;
-  const found = runner.trace(test, { ...request, first, last });
+  const found = runner.trace(test, { ...request, first, last, graded: hashesOf(shown.events) });
   // A transcript sorts the keys, and its replay must give the same bytes as the report.
   const details: RunDetails = JSON.parse(canonical(found as unknown as Json)); // details contain only JSON data
   return withTranscriptFields({ ...shown, events: withDetails(shown.events, details) }, { details });

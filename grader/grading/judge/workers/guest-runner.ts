@@ -12,7 +12,7 @@ import type { Bounds } from '../../../engine/simulator/effects.ts';
 import type { LiveProgram, StartBoot } from '../../../engine/simulator/live-backend.ts';
 import { checkedNodeError, ReplayMismatch } from '../../../engine/simulator/node-error-bytes.ts';
 import { blind } from '../../../engine/simulator/observer.ts';
-import { areDetails, areNotes, type RunDetails } from '../../../engine/trace/details.ts';
+import { areDetails, areNotes, isSlice, type RunDetails } from '../../../engine/trace/details.ts';
 import { anyJson } from '../../codec/codec.ts';
 import type { BuiltProgram } from '../../compiler/program.ts';
 import { backendOf, boundsOf, makeWorld, type Run, settingOf, type WorldTest } from '../../course/make-world.ts';
@@ -46,7 +46,7 @@ export interface Runner {
   trace(test: WorldTest, request: TraceRequest): RunDetails;
   /** The numbers of the events that a run's failure needs; see `findNeeded`. Call it between tests. */
   needed(test: WorldTest, request: NeededRequest): number[] | null;
-  /** With `isTraced`, the answer has the lines that the function prints. */
+  /** With `isTraced`, the answer has what the function prints, and the lines on which its result depends. */
   call(propertyTest: PropertyTest, args: readonly Json[], isTraced?: boolean): CallAnswer;
   /** Starts a model check. The result is valid until the next call of another method. */
   explore(test: ModelCheck): NodeRunner;
@@ -237,16 +237,17 @@ function callCommand({ call }: PropertyTest, args: readonly Json[], bounds: Boun
 
 /** Accepts a guest's reply to a call only if it has one of these two forms. */
 function checkedAnswer(reply: Json): CallAnswer {
-  const { kind, value, nodeError, notes } = (reply ?? {}) as {
+  const { kind, value, nodeError, notes, slice } = (reply ?? {}) as {
     kind?: Json;
     value?: Json;
     nodeError?: Json;
     notes?: unknown;
+    slice?: unknown;
   };
-  const printed = areNotes(notes) && { notes };
-  if (kind === 'answered' && value !== undefined) return { kind, value, ...printed };
+  const traced = { ...(areNotes(notes) && { notes }), ...(isSlice(slice) && { slice }) };
+  if (kind === 'answered' && value !== undefined) return { kind, value, ...traced };
   if (kind !== 'node-error') throw new ReplayMismatch('a call with neither a result nor a node error');
-  return { kind, nodeError: checkedNodeError(nodeError ?? null), ...printed };
+  return { kind, nodeError: checkedNodeError(nodeError ?? null), ...traced };
 }
 
 function parseJson(json: Uint8Array): unknown {
@@ -295,6 +296,7 @@ export class LocalRunner implements Runner {
   private readonly fresh: StartBoot | undefined;
   private readonly load: ((code: string) => StartBoot) | undefined;
   private readonly bounds: Bounds;
+  private probed: StartBoot | undefined;
   private test: WorldTest | undefined;
   private runs: readonly Run[] = [];
   private taken = 0;
@@ -345,7 +347,7 @@ export class LocalRunner implements Runner {
 
   trace(test: WorldTest, request: TraceRequest): RunDetails {
     const { probed, ...plain } = this.program;
-    const withProbes = probed && this.load?.(probed.code);
+    const withProbes = this.withProbes();
     const program = { ...this.live(test, () => {}), start: withProbes ?? this.fresh ?? this.start };
     return traceRun(test, request, program, { bounds: this.bounds, built: withProbes ? this.program : plain });
   }
@@ -356,7 +358,7 @@ export class LocalRunner implements Runner {
   }
 
   call(propertyTest: PropertyTest, args: readonly Json[], isTraced = false): CallAnswer {
-    const start = isTraced ? (this.fresh ?? this.start) : this.start;
+    const start = isTraced ? (this.withProbes() ?? this.fresh ?? this.start) : this.start;
     const answer = callFunction(start, this.program, callCommand(propertyTest, args, this.bounds, isTraced));
     if (answer.engineNote !== undefined) this.notes.push(answer.engineNote);
     return answer;
@@ -372,6 +374,12 @@ export class LocalRunner implements Runner {
     const live = this.live(test, (note) => this.notes.push(note));
     const { fresh } = this;
     return new LocalStates(settingOf(test, this.bounds), fresh === undefined ? live : { ...live, fresh });
+  }
+
+  private withProbes(): StartBoot | undefined {
+    const { probed } = this.program;
+    this.probed ??= probed && this.load?.(probed.code);
+    return this.probed;
   }
 
   private backend(engineNote: (text: string) => void = () => {}): NodeBackend {

@@ -9,18 +9,28 @@ import { describeThrown, isStackOverflow, tooDeep, tooLong } from '../../../engi
 import type { BootedProgram, StartBoot } from '../../../engine/simulator/live-backend.ts';
 import { listening } from '../../../engine/simulator/printing.ts';
 import type { NodeError } from '../../../engine/trace/events.ts';
+import { DependenceGraph } from '../../../engine/tracer/dependence-graph.ts';
 import { Printer } from '../../../engine/tracer/printer.ts';
+import { sliceOf } from '../../../engine/tracer/slice.ts';
 import { anyJson } from '../../codec/codec.ts';
 import type { BuiltProgram } from '../../compiler/program.ts';
 import type { CallAnswer, CallCommand } from './messages.ts';
 import { whereIn } from './where.ts';
 
+/** If the command `isTraced`, `start` should be the program with probes. */
 export function callFunction(start: StartBoot, program: BuiltProgram, command: CallCommand): CallAnswer {
   if (!command.isTraced) return call(start, program, command);
   let booted: BootedProgram | undefined;
   const printer = new Printer(() => ({ at: whereIn(program)(booted?.position() ?? -1) }));
-  const answer = listening(printer, () => call((hooks) => (booted = start(hooks)), program, command));
-  return { ...answer, notes: printer.take() };
+  const graph = new DependenceGraph(program.probed?.sites ?? []);
+  // To the graph, the call is the only handler of a run.
+  graph.start(0, '', {});
+  const traced: StartBoot = (hooks) => (booted = start({ ...hooks, sites: graph }));
+  const answer = listening(printer, () => call(traced, program, command));
+  const at = answer.kind === 'node-error' ? answer.nodeError.at : undefined;
+  const criterion = { effects: [], statuses: [], handlers: [{ event: 0, distance: at === undefined ? 0 : 2 }] };
+  const slice = sliceOf(graph, criterion, at && graph.failedAt(at, 0)).map(([, line]) => line);
+  return { ...answer, notes: printer.take(), slice };
 }
 
 function call(start: StartBoot, program: BuiltProgram, command: CallCommand): CallAnswer {

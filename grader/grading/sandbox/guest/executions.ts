@@ -70,7 +70,10 @@ export class Executions {
       // A model check reads the status together with the handler, but the getter is no part of it.
       if (current && this.boots.get(current.node)?.actions.mode !== 'status') current.reached.add(probe);
     };
-    const onBoot = (boot: Readonly<Boot>) => this.boots.set(boot.actions.node.id, boot);
+    const onBoot = (boot: Readonly<Boot>) => {
+      program.onBoot?.(boot);
+      this.boots.set(boot.actions.node.id, boot);
+    };
     return { ...program, onBoot, start: (hooks) => program.start({ ...hooks, reach }) };
   }
 
@@ -178,7 +181,10 @@ export class Executions {
     const prints = this.built.probed?.prints.filter(
       ({ file, isCall }, place) => isCall && used.has(file) && !this.reached.has(this.probes.length + place),
     );
-    return { ranges, prints: prints?.map(({ file, line }) => ({ file, line })) ?? [] };
+    const entered = new Set(this.probes.filter((_, number) => this.reached.has(number)).map(functionKey));
+    const idle = new Map(this.probes.map((it) => [functionKey(it), { file: it.file, ...it.function }]));
+    const functions = [...idle].flatMap(([key, fn]) => (entered.has(key) ? [] : fn));
+    return { ranges, functions, prints: prints?.map(({ file, line }) => ({ file, line })) ?? [] };
   }
 
   /** The lines of some probes of one file, in ascending order, and whether any code on each of them ran. */

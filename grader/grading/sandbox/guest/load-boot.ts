@@ -72,6 +72,9 @@ export function makeStart(
         currentHooks().started?.(program);
       },
       reach: guard((probe: number) => currentHooks().reach?.(probe)),
+      enter: guard((site: number) => currentHooks().sites?.enter(site)),
+      begin: guard((site: number) => currentHooks().sites?.begin(site)),
+      finish: guard((begun: number, value: unknown) => currentHooks().sites?.finish(begun, value)),
       now: () => currentHooks().now?.() ?? 0,
       whilePrinting,
       endPrint,

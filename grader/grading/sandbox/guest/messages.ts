@@ -3,6 +3,7 @@ import type { Json } from '#contract';
 import type { LocalHistory, Question } from '../../../engine/model-checker/nodes/node-runner.ts';
 import type { Bounds } from '../../../engine/simulator/effects.ts';
 import type { NodeError, Note } from '../../../engine/trace/events.ts';
+import type { SliceLine } from '../../../engine/trace/provenance.ts';
 import type { BuiltProgram } from '../../compiler/program.ts';
 import type { Run } from '../../course/make-world.ts';
 import type { NeededRequest } from './needed.ts';
@@ -37,11 +38,15 @@ export interface CallCommand {
   readonly export: string;
   readonly args: readonly Json[];
   readonly bounds: Bounds;
-  /** Collect what the function prints. */
+  /** Collect what the function prints, and the lines on which its result depends. */
   readonly isTraced?: boolean;
 }
 
-export type CallAnswer = { readonly engineNote?: string; readonly notes?: readonly Note[] } & (
+export type CallAnswer = {
+  readonly engineNote?: string;
+  readonly notes?: readonly Note[];
+  readonly slice?: readonly SliceLine[];
+} & (
   | { readonly kind: 'answered'; readonly value: Json }
   | { readonly kind: 'node-error'; readonly nodeError: NodeError }
 );

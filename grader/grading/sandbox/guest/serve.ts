@@ -87,7 +87,7 @@ class Server {
         return this.modelCheck().audit(command.history);
       case 'call': {
         const { start, program } = this.program();
-        const answer = callFunction(command.isTraced ? this.fresh() : start, program, command);
+        const answer = callFunction(command.isTraced ? this.probed() : start, program, command);
         return this.sendJson(frameKinds.called, answer);
       }
       default:

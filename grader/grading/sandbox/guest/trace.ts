@@ -7,10 +7,14 @@ import type { LiveProgram } from '../../../engine/simulator/live-backend.ts';
 import { blind } from '../../../engine/simulator/observer.ts';
 import type { World } from '../../../engine/simulator/world.ts';
 import { type Details, GAP, type RunDetails } from '../../../engine/trace/details.ts';
-import { Tracer } from '../../../engine/tracer/tracer.ts';
+import type { HandlerEvent, TraceEvent } from '../../../engine/trace/events.ts';
+import { firstDifference, type RunHashes } from '../../../engine/trace/same-run.ts';
+import type { SliceCriterion } from '../../../engine/tracer/slice.ts';
+import { Tracer, type Tracing } from '../../../engine/tracer/tracer.ts';
 import type { BuiltProgram } from '../../compiler/program.ts';
 import { backendOf, makeWorld, type Run, type WorldTest } from '../../course/make-world.ts';
 import { Executions } from './executions.ts';
+import { Provenance } from './provenance.ts';
 
 export interface TraceRequest {
   readonly run: Run;
@@ -24,20 +28,24 @@ export interface TraceRequest {
   readonly size: number;
   /** The numbers of events that matter even if the trace would skip them. They too get half of `size`. */
   readonly important?: readonly number[];
-  /** The numbers of the events that also get the line of each effect. */
-  readonly located?: readonly number[];
+  /** Of the run as it was graded. Nothing is reported from the first event at which this run differs. */
+  readonly graded?: RunHashes;
+  /** What the failure is about. Without it, the details have no slice. */
+  readonly criterion?: SliceCriterion;
 }
 
 const LAST_EVENTS = 60;
 /** Of a longer run, only the last and the important events can list the lines that they executed. */
 const EVENTS_WITH_LINES = 1000;
+/** Of a longer run, the dependence graph has only the first events, the important ones, and this many of the last. */
+const LAST_EVENTS_RECORDED = 200;
 /** Reading this many values counts as one character, which bounds the time for a large state that seldom changes. */
 const PARTS_PER_CHARACTER = 2;
 
 /** If `built` has probes, `program` must be the one with them. `pause` is called between handlers. */
 export function traceRun(
   test: WorldTest,
-  { run, first, last, size, important = [], located = [] }: TraceRequest,
+  { run, first, last, size, important = [], graded = [], criterion }: TraceRequest,
   program: LiveProgram,
   { bounds, built, pause }: { bounds: Bounds; built: BuiltProgram; pause?: () => void },
 ): RunDetails {
@@ -46,11 +54,10 @@ export function traceRun(
   /** The budget that pays for the current handler. */
   let budget: keyof typeof used = 'usual';
   let gapAt: number | undefined;
-  const wantsPlaces = () => located.includes(world.event);
   const wants = () => {
     if (world.event < first) return false;
     if (used.usual < (world.event > last - LAST_EVENTS ? 1.5 * size : size)) budget = 'usual';
-    else if (wantsPlaces() || (used.important < 0.5 * size && important.includes(world.event))) budget = 'important';
+    else if (used.important < 0.5 * size && important.includes(world.event)) budget = 'important';
     else budget = 'notes';
     if (budget === 'notes') gapAt ??= world.event;
     return budget !== 'notes';
@@ -63,13 +70,35 @@ export function traceRun(
   };
   const keepsLines = (n: number) => n >= first && (n > last - EVENTS_WITH_LINES || important.includes(n));
   const executions = new Executions(built, { event: () => world.event, last, isKept: keepsLines });
-  const tracing = { files: built.own, wants, wantsNotes, wantsPlaces, onDetails };
-  const tracer = new Tracer(executions.probing(program), (it) => backendOf(test, it, bounds), tracing);
-  const recorder = new Recorder(executions.watching(tracer, program), new Writer(), pause);
-  const world: World = makeWorld(test, run, recorder, () => blind, bounds);
+  const handlers: HandlerEvent[] = [];
+  const provenance = new Provenance(built, {
+    handler: () => (world.event > last ? undefined : handlers.at(-1)),
+    isImportant: (n) => n > last - LAST_EVENTS_RECORDED || important.includes(n),
+    criterion,
+  });
+  const placeOfChange: Tracing['placeOfChange'] = (owner, path) => provenance.placeOfChange(owner, path);
+  const tracing = { files: built.own, wants, wantsNotes, placeOfChange, onDetails };
+  const listening = provenance.listening(executions.probing(program));
+  const tracer = new Tracer(listening, (it) => backendOf(test, it, bounds), tracing);
+  const backend = provenance.watching(executions.watching(tracer, program), program);
+  const event = (it: TraceEvent) => {
+    if (it.kind === 'handler' && it.n <= last) handlers.push(it);
+  };
+  const world: World = makeWorld(
+    test,
+    run,
+    new Recorder(backend, new Writer(), pause),
+    () => ({ ...blind, event }),
+    bounds,
+  );
   world.begin();
   while (world.outcome === undefined && world.event < last) world.advance();
   for (const [n, more] of executions.details(important, 0.5 * size, found)) found.set(n, { ...found.get(n), ...more });
+  provenance.addTo(found);
   if (gapAt !== undefined) found.set(gapAt, { notes: [...(found.get(gapAt)?.notes ?? []), { text: GAP, after: 0 }] });
-  return [...found].map(([n, it]) => ({ n, ...it })).sort((a, b) => a.n - b.n);
+  const all = [...found].map(([n, it]) => ({ n, ...it })).sort((a, b) => a.n - b.n);
+  const end = firstDifference(graded, handlers);
+  if (end > last) return all;
+  // These are about the run as a whole.
+  return all.filter(({ n }) => n < end).map(({ slice, unreached, unread, ...it }) => it);
 }

@@ -1,0 +1,41 @@
+/** Finds the values that JavaScript makes where Python would raise an exception, and follows them to where they arose. */
+import type { DependenceGraph } from './dependence-graph.ts';
+import { type Evaluation, evaluationsIn } from './evaluation.ts';
+
+/** One mistake tends to repeat, so the first few evaluations of each site are enough. */
+const PER_SITE_MAX = 20;
+
+const isSpoiltString = (value: unknown): boolean =>
+  typeof value === 'string' && value.length < 1000 && /undefined|NaN|\[object /.test(value);
+
+const isBad = ({ value, site, isFinished }: Evaluation): boolean =>
+  isFinished &&
+  site.form.kind !== 'literal' &&
+  (Number.isNaN(value) || isSpoiltString(value) || (value === undefined && site.needsValue === true));
+
+/** Every NaN, every `undefined` that is used as a value, and every string that was built from one. */
+export function badValuesIn({ statements }: DependenceGraph): Evaluation[] {
+  const counts = new Map<Evaluation['site'], number>();
+  return [...statements.values()]
+    .flatMap((all) => all.flatMap(evaluationsIn).filter(isBad))
+    .filter(({ site }) => {
+      counts.set(site, (counts.get(site) ?? 0) + 1);
+      return (counts.get(site) ?? 0) <= PER_SITE_MAX;
+    });
+}
+
+/** Where the value first appears and, if it was computed from an `undefined`, where that does. */
+export function originsOf(bad: Evaluation): Evaluation[] {
+  const isSame = ({ value, isFinished, site }: Evaluation) =>
+    isFinished && Object.is(value, bad.value) && (value !== undefined || site.use.kind !== 'key');
+  let origin = bad;
+  for (;;) {
+    const { source, returns = [], operands } = origin;
+    const next = [source, ...returns, ...operands].find((it) => it !== undefined && isSame(it));
+    if (next === undefined) break;
+    origin = next;
+  }
+  const input =
+    bad.value === undefined ? undefined : origin.operands.find((it) => it.isFinished && it.value === undefined);
+  return input === undefined ? [origin] : [origin, ...originsOf(input)];
+}

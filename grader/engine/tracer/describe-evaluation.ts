@@ -1,0 +1,197 @@
+/** Says what happened at a line, as a debugger would: `next = 3 (prev = 2)`. It never says that the line is wrong. */
+import type { NodeId } from '#contract';
+import { isIterator } from '../base/iterators.ts';
+import type { Effect } from '../simulator/effects.ts';
+import { typeOf, word } from '../trace/short.ts';
+import { shorten } from '../trace/text.ts';
+import { argumentsOf, type Evaluation, isObject, isSameLine, operandOf } from './evaluation.ts';
+import type { Access } from './sites.ts';
+import { primitiveText } from './snapshot.ts';
+
+/** How many operands are listed, and the width of an argument or a key inside a name, in characters. */
+const OPERANDS_MAX = 4;
+const INNER_MAX = 16;
+const VALUE_MAX = 60;
+
+/** `focus`: the part of the line that matters most, whose operands come first. */
+export function describeLine(focus: Evaluation): string {
+  if (!focus.isFinished) return withOperands(`calls ${nameOf(focus)}`, focus);
+  if (focus.parent?.isFinished === false && focus.parent.returns !== undefined) return describeLine(focus.parent);
+  let whole = focus;
+  while (whole.parent?.isFinished && isSameLine(whole.parent.site, focus.site)) whole = whole.parent;
+  const text = withOperands(headOf(whole), whole, focus);
+  const { guard } = whole;
+  // As in `if (isOld) return;`. A loop's condition says little about its body.
+  const isGuarded =
+    guard?.site.use.kind === 'condition' && !guard.site.use.isLoop && isSameLine(guard.site, whole.site);
+  return isGuarded && whole.parent === undefined ? `${describeLine(guard)}, so it ${asClause(whole, text)}` : text;
+}
+
+/** For the evaluation in which a handler threw. */
+export const describeFailure = (it: Evaluation): string =>
+  it.isFinished || (!isRead(it) && it.site.form.kind !== 'assign-member')
+    ? describeLine(it)
+    : withOperands(`fails in ${nameOf(it)}`, it);
+
+/** For a declaration that gives an object a second name. */
+export function describeAlias(it: Evaluation): string {
+  const [only] = it.site.use.kind === 'declaration' ? it.site.use.bindings : [];
+  return only?.path.length === 0 ? `${only.name} is the same object as ${nameOf(it)}` : describeLine(it);
+}
+
+/** What a call does that has this effect. `nodes`: those of the world. */
+export function describeCall(effect: Effect, nodes: readonly NodeId[], isBroadcast: boolean): string {
+  switch (effect.kind) {
+    case 'send':
+      return `sends ${typeOf(effect.message) || 'a message'} to ${isBroadcast ? 'its peers' : nodes[effect.to]}`;
+    case 'output':
+      return `outputs ${typeOf(effect.value) || 'a value'}`;
+    case 'set-timer':
+      return `sets the timer ${word(effect.name)} for ${Math.round(effect.ms * 1000) / 1000} ms`;
+    case 'cancel-timer':
+      return `cancels the timer ${word(effect.name)}`;
+    case 'put':
+      return `puts page ${effect.page} on disk ${effect.copy}`;
+    case 'get':
+      return `reads page ${effect.page} of disk ${effect.copy}, which looks bad`;
+    case 'write': {
+      const { op } = effect;
+      const lazily = effect.lazy ? ' lazily' : '';
+      if (op.kind === 'set' || op.kind === 'delete')
+        return `${op.kind === 'set' ? 'stores' : 'deletes'} ${word(op.key)}${lazily}`;
+      if (op.kind === 'append') return `appends ${word(op.log)}[${op.index}]${lazily}`;
+      if (op.kind === 'truncate') return `truncates ${word(op.log)} from ${op.from}${lazily}`;
+      return `discards ${word(op.log)} before ${op.before}${lazily}`;
+    }
+    default:
+      return effect satisfies never;
+  }
+}
+
+/** An assignment has no verb of its own. */
+const asClause = ({ site }: Evaluation, text: string): string =>
+  site.form.kind.startsWith('assign') && site.use.kind === 'statement' ? `sets ${text}` : text;
+
+function headOf(it: Evaluation): string {
+  const { use, form } = it.site;
+  const value = textOf(it);
+  switch (use.kind) {
+    case 'declaration': {
+      const [only, ...others] = use.bindings;
+      return only?.path.length === 0 && others.length === 0 ? `${only.name} = ${value}` : `unpacks ${value}`;
+    }
+    case 'field':
+      return `${use.name} = ${value}`;
+    case 'property':
+      return `${use.name}: ${value}`;
+    case 'condition':
+      if (!use.isLoop) return it.value ? 'true' : 'false';
+      if (it.value) return 'the loop goes on';
+      return it.isEmpty ? 'the loop ends at once' : 'the loop ends';
+    case 'switch':
+      return `switches on ${value}`;
+    case 'loop':
+      return `loops over ${use.isIn ? 'the keys of ' : ''}${isIterator(it.value) ? nameOf(it) : value}`;
+    case 'throw':
+      return `throws ${value}`;
+    case 'return':
+      if (use.isBare) return 'returns';
+      if (it.value === undefined && form.kind === 'call') return actionOf(it);
+      return `returns ${value}`;
+    case 'statement':
+      return actionOf(it);
+    default:
+      return isRead(it) ? `${nameOf(it)} = ${value}` : value;
+  }
+}
+
+function actionOf(it: Evaluation): string {
+  const { form } = it.site;
+  if (it.effect !== undefined) return it.effect;
+  if (form.kind === 'call' || form.kind === 'new') return `calls ${nameOf(it)}`;
+  if (form.kind === 'delete') return `deletes ${nameOf(it)}`;
+  if (form.kind === 'assign-member' || (form.kind === 'assign-variables' && form.bindings[0]?.path.length === 0))
+    return `${nameOf(it)} = ${textOf(it, form.step)}`;
+  return `evaluates to ${textOf(it)}`;
+}
+
+const isRead = ({ site: { form } }: Evaluation): boolean =>
+  form.kind === 'variable' || form.kind === 'member' || form.kind === 'call';
+
+function withOperands(head: string, whole: Evaluation, focus = whole): string {
+  const { form, use } = whole.site;
+  // The head has the value of the whole expression, and of a condition only its truth.
+  const saysLittle = use.kind === 'condition' && !(form.kind === 'call' && form.object !== undefined);
+  const ofWhole = saysLittle ? readsIn(whole) : readsInside(whole);
+  // A message may have a dozen fields, which would crowd out the one that matters.
+  const isField = focus !== whole && focus.site.use.kind === 'property';
+  const reads = [...(focus === whole ? [] : readsIn(focus)), ...(isField ? [] : ofWhole)];
+  if (isRead(whole) && whole.isFinished && isBad(whole.value) && (use.kind === 'declaration' || form.kind !== 'call'))
+    reads.unshift(whole);
+  const isTarget = (it: Evaluation) => form.kind.startsWith('assign') && nameOf(it) === nameOf(whole);
+  const texts = reads
+    .toSorted((a, b) => Number(isBad(b.value)) - Number(isBad(a.value)))
+    .map((it) => `${nameOf(it)} ${isTarget(it) ? 'was' : '='} ${textOf(it)}`);
+  if (isField && focus.site.use.kind === 'property' && nameOf(focus) !== focus.site.use.name)
+    texts.unshift(`${focus.site.use.name}: ${textOf(focus)}`);
+  const listed = [...new Set(texts)].filter((text) => text !== head).slice(0, OPERANDS_MAX);
+  return listed.length === 0 ? head : `${head} (${listed.join(', ')})`;
+}
+
+const isBad = (value: unknown): boolean => value === undefined || Number.isNaN(value);
+
+/** The largest parts of an expression that read something. A function of the language, such as `Math.max`, does not. */
+function readsIn(it: Evaluation): Evaluation[] {
+  const { form } = it.site;
+  const isGlobal = form.kind === 'call' && form.object !== undefined && /^[A-Z]\w*$/.test(form.object);
+  if (!it.isFinished || !isRead(it) || isGlobal || typeof it.value === 'function') return readsInside(it);
+  return it.effect === undefined ? [it] : [];
+}
+
+/** A receiver is worth listing only if it is not what the code takes it for. */
+const readsInside = ({ operands }: Evaluation): Evaluation[] =>
+  operands.flatMap((it) => (it.site.use.kind === 'object' && isObject(it.value) ? [] : readsIn(it)));
+
+/** `step`: what `x++` or `x--` adds to its value, which is the old one. */
+function textOf({ value, text }: Evaluation, step = 0): string {
+  if (isObject(value)) return text ?? 'this';
+  return shorten(primitiveText(step === 0 ? value : Number(value) + step), VALUE_MAX);
+}
+
+/** The code without `this.`, and with the values of its keys and arguments: `log.read(3).term`. */
+function nameOf(it: Evaluation): string {
+  const { form } = it.site;
+  switch (form.kind) {
+    case 'variable':
+      return form.variable.name;
+    case 'assign-variables':
+      return form.bindings[0]?.name ?? '';
+    case 'member':
+    case 'assign-member':
+    case 'delete':
+      return accessText(it, form);
+    case 'call':
+    case 'new': {
+      const given = argumentsOf(it);
+      const isWhole = given.length === form.count && given.every(({ isFinished }) => isFinished);
+      return `${accessText(it, form)}(${isWhole ? given.map(innerText).join(', ') : '…'})`;
+    }
+    default:
+      return it.isFinished ? innerText(it) : '(…)';
+  }
+}
+
+function accessText(it: Evaluation, { name, object }: Access): string {
+  const owner = operandOf(it, 'object');
+  const key = operandOf(it, 'key');
+  const isThis = owner?.site.form.kind === 'this';
+  const start = owner === undefined ? object : isThis ? 'this' : nameOf(owner);
+  if (name === undefined) return `${start}[${key?.isFinished ? innerText(key) : '…'}]`;
+  return start === undefined || isThis ? name : `${start}.${name}`;
+}
+
+function innerText(it: Evaluation): string {
+  const text = textOf(it);
+  if (text.length <= INNER_MAX) return text;
+  return it.site.form.kind === 'variable' || it.site.form.kind === 'member' ? nameOf(it) : '…';
+}

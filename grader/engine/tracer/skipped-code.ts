@@ -1,0 +1,125 @@
+/** Finds the branches and `return` statements of a run that skipped code which may do something in particular. */
+import type { EffectKind } from '../trace/violation-data.ts';
+import type { DependenceGraph } from './dependence-graph.ts';
+import { type Evaluation, isObject } from './evaluation.ts';
+import type { Action } from './sites.ts';
+import type { SliceCriterion } from './slice.ts';
+
+export interface Skip {
+  readonly branch: Evaluation;
+  /** Follows "skips code that may". */
+  readonly words: string;
+}
+
+const effectActions: Readonly<Record<EffectKind, readonly [action: Action, words: string] | undefined>> = {
+  send: ['send', 'send'],
+  output: ['output', 'output'],
+  write: ['store', 'write to the storage'],
+  put: ['store', 'write to the disk'],
+  'set-timer': ['set-timer', 'set a timer'],
+  'cancel-timer': ['cancel-timer', 'cancel a timer'],
+  status: undefined,
+};
+
+/** What is added to the distance of a branch that fits less well. */
+const further = { otherType: 2, otherKind: 3, otherNode: 1.5, later: 0.5, return: 1 };
+
+export class SkippedCode {
+  /** By the name of a function: what the functions of that name may do themselves. */
+  private readonly functions = new Map<string, Action[]>();
+  private readonly closures = new Map<readonly Action[], ReadonlySet<Action>>();
+  /** In the order of the run. */
+  private readonly branches: readonly Evaluation[];
+  /** By node and name: the branches that skipped a write to something of that name. */
+  private readonly byWrite = new Map<string, readonly Evaluation[]>();
+
+  constructor({ sites, statements }: DependenceGraph) {
+    for (const { form } of sites)
+      if (form.kind === 'function')
+        this.functions.set(form.name, [...(this.functions.get(form.name) ?? []), ...form.actions]);
+    this.branches = [...statements.values()].flatMap((all) =>
+      all.filter((it) => !it.frame.handler.isStatus && this.skipsSomething(it)),
+    );
+  }
+
+  skipsSomething(it: Evaluation): boolean {
+    return skippedBy(it).length > 0;
+  }
+
+  /** The branches that skipped the effect while it was due. `words` is absent if they skipped only another effect. */
+  effects({ kind, types, nodes, from, to }: NonNullable<SliceCriterion['absent']>) {
+    const [action = '', words] = effectActions[kind] ?? [];
+    const wordsFor = (type = 'something') => (kind === 'send' || kind === 'output' ? `${words} ${type}` : words);
+    const seen = new Set<Evaluation['site']>();
+    let first: number | undefined;
+    return this.branches.flatMap((branch) => {
+      const { event, node } = branch.frame.handler;
+      if (event < from || event > to) return [];
+      const skipped = this.closureOf(skippedBy(branch));
+      const isOfKind = skipped.has(action);
+      const type = isOfKind ? types.find((it) => skipped.has(`type:${it}`)) : undefined;
+      const fits = type !== undefined || (isOfKind && types.length === 0);
+      if (!isOfKind && !['send', 'output', 'set-timer'].some((it) => skipped.has(it))) return [];
+      const isThere = nodes.length === 0 || nodes.includes(node);
+      if (fits && isThere) first ??= event;
+      if (isThere && seen.has(branch.site)) return [];
+      if (isThere) seen.add(branch.site);
+      const distance =
+        (fits ? 0 : isOfKind ? further.otherType : further.otherKind) +
+        (isThere ? 0 : further.otherNode) +
+        (event === first ? 0 : further.later) +
+        (branch.site.use.kind === 'return' && branch.guard !== undefined ? further.return : 0);
+      return { branch, distance, words: fits ? wordsFor(type) : undefined };
+    });
+  }
+
+  /** The last time that each branch skipped a write to what this evaluation reads, since that was last written. */
+  writesBefore(read: Evaluation): Skip[] {
+    const { form } = read.site;
+    const name = form.kind === 'variable' ? form.variable.name : form.kind === 'member' ? form.name : undefined;
+    if (name === undefined || (form.kind === 'variable' && !isObject(read.value) && read.source === undefined))
+      return [];
+    const { node, event } = read.frame.handler;
+    const key = `${node} ${name}`;
+    const all =
+      this.byWrite.get(key) ??
+      this.branches.filter(
+        (it) => it.frame.handler.node === node && this.closureOf(skippedBy(it)).has(`write:${name}`),
+      );
+    this.byWrite.set(key, all);
+    // An object has many parts, and a write to one does not make up for a write that was skipped.
+    const since = read.source?.order ?? -1;
+    const latest = new Map<Evaluation['site'], Evaluation>();
+    for (const it of all) {
+      if (it.order > read.order) break;
+      const isInScope = form.kind === 'member' || it.frame.handler.event === event;
+      if (it.order > since && isInScope) latest.set(it.site, it);
+    }
+    return [...latest.values()].map((branch) => ({
+      branch,
+      words: name === 'storage' ? 'write to the storage' : `change ${name}`,
+    }));
+  }
+
+  /** These actions, and those of the functions that they call. */
+  private closureOf(actions: readonly Action[]): ReadonlySet<Action> {
+    const known = this.closures.get(actions);
+    if (known !== undefined) return known;
+    const all = new Set(actions);
+    // The loop also visits the actions that it adds.
+    for (const action of all)
+      if (action.startsWith('call:'))
+        for (const it of this.functions.get(action.slice('call:'.length)) ?? []) all.add(it);
+    this.closures.set(actions, all);
+    return all;
+  }
+}
+
+const nothing: readonly Action[] = [];
+
+function skippedBy({ site: { use }, value, isFinished, isEmpty }: Evaluation): readonly Action[] {
+  if (!isFinished) return nothing;
+  if (use.kind === 'condition') return value ? use.ifTrue : use.ifFalse;
+  if (use.kind === 'loop') return isEmpty ? use.skips : nothing;
+  return use.kind === 'return' ? use.skips : nothing;
+}

@@ -1,0 +1,71 @@
+/** What a piece of code may do, so that a report can point to the branch that skipped it. See `Action`. */
+import type { AnyNode } from 'acorn';
+import { type Action, mutators } from '../../engine/tracer/sites.ts';
+import { childrenOf, isFunction, isLoop, keyName, nodesIn, unparenthesised } from './syntax.ts';
+
+/** The methods of `#contract` that have an effect. `set` and `delete` have one only if their receiver is the storage. */
+const effects: ReadonlyMap<string, Action> = new Map([
+  ['send', 'send'],
+  ['broadcast', 'send'],
+  ['output', 'output'],
+  ['setTimer', 'set-timer'],
+  ['cancelTimer', 'cancel-timer'],
+  ['append', 'store'],
+  ['truncateFrom', 'store'],
+  ['discardBefore', 'store'],
+  ['put', 'store'],
+]);
+
+const known = new WeakMap<AnyNode, readonly Action[]>();
+
+export function actionsIn(code: readonly (AnyNode | null | undefined)[]): Action[] {
+  const actionsOf = (node: AnyNode) => {
+    const actions = known.get(node) ?? nodesIn(node).flatMap(ownActionsOf);
+    known.set(node, actions);
+    return actions;
+  };
+  return [...new Set(code.flatMap((node) => (node ? actionsOf(node) : [])))];
+}
+
+function ownActionsOf(node: AnyNode): Action[] {
+  const writes = (names: readonly string[]) => names.map((name) => `write:${name}`);
+  switch (node.type) {
+    case 'AssignmentExpression':
+      return writes(namesIn(node.left));
+    case 'UpdateExpression':
+      return writes(namesIn(node.argument));
+    case 'UnaryExpression':
+      return node.operator === 'delete' ? writes(namesIn(node.argument)) : [];
+    case 'Property':
+      return keyName(node) === 'type' && node.value.type === 'Literal' ? [`type:${node.value.value}`] : [];
+    case 'CallExpression': {
+      const receivers = namesIn(node.callee);
+      const name = receivers.pop() ?? '';
+      const effect = mutators.has(name) && receivers.includes('storage') ? 'store' : effects.get(name);
+      const changes = mutators.has(name) || effect === 'store';
+      return [`call:${name}`, ...(effect ? [effect] : []), ...(changes ? writes(receivers) : [])];
+    }
+    default:
+      return [];
+  }
+}
+
+/** `this.votes.get(term).add` → votes, get, add. */
+function namesIn(given: AnyNode): string[] {
+  const node = unparenthesised(given);
+  if (node.type === 'Identifier') return [node.name];
+  if (node.type === 'ChainExpression') return namesIn(node.expression);
+  if (node.type === 'CallExpression') return namesIn(node.callee);
+  if (node.type !== 'MemberExpression') return [];
+  const name = keyName(node);
+  return [...namesIn(node.object), ...(name === undefined ? [] : [name])];
+}
+
+/** Whether the statement may skip those that follow it. */
+export function mayJump(node: AnyNode | null | undefined, isInLoop = false): boolean {
+  if (!node || isFunction(node)) return false;
+  if (node.type === 'ReturnStatement' || node.type === 'ThrowStatement') return true;
+  if (node.type === 'BreakStatement' || node.type === 'ContinueStatement') return !isInLoop;
+  const isInside = isInLoop || isLoop(node) || node.type === 'SwitchStatement';
+  return childrenOf(node).some((child) => !child.type.endsWith('Expression') && mayJump(child, isInside));
+}

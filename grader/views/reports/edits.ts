@@ -1,0 +1,71 @@
+/** Finds what a student has changed since an earlier version, apart from comments, layout and prints. */
+import { diffIndices } from 'node-diff3';
+import type { Texts } from '../../grading/work/history.ts';
+import { tokensOf } from './tokens.ts';
+
+/** A line that is new or changed, or the one next to code that was deleted. */
+export interface EditedLine {
+  readonly file: string;
+  readonly line: number;
+  /** The line itself is as it was. */
+  readonly isNeighbour: boolean;
+  /** The code that it replaces, or that was deleted next to it. Only the first line of an edit has it. */
+  readonly removed: readonly string[];
+}
+
+/** The time of a comparison grows with the square of the lines that differ. */
+const LINES_MAX = 3000;
+
+interface CodeLine {
+  readonly line: number;
+  /** Without comments, white space, semicolons and commas, and with one kind of quote. */
+  readonly tokens: string;
+  readonly text: string;
+}
+
+const isPrint = (tokens: string): boolean => /^(console\.\w+|this\.note)\(/.test(tokens);
+
+function codeLinesOf(source: string): CodeLine[] {
+  const texts = source.split(/\r?\n/);
+  return tokensOf(source)
+    .map((line, place) => {
+      const words = line.map(({ kind, text }) => {
+        if (kind === 'comment') return '';
+        return kind === 'string' ? text.replace(/^"|"$/g, "'") : text.replace(/[\s;,]/g, '');
+      });
+      return { line: place + 1, tokens: words.join(''), text: texts[place]?.trim() ?? '' };
+    })
+    .filter(({ tokens }) => tokens !== '' && !isPrint(tokens));
+}
+
+/** A line of nothing but brackets and `else` does nothing by itself. */
+const isCode = ({ tokens }: CodeLine): boolean => /[^{}()[\]]/.test(tokens.replace('else', ''));
+
+export function editsBetween(before: Texts, after: Texts): EditedLine[] {
+  return Object.entries(after).flatMap(([file, text]) => {
+    const old = Object.hasOwn(before, file) ? before[file] : '';
+    return old === text ? [] : editsIn(file, codeLinesOf(old ?? ''), codeLinesOf(text));
+  });
+}
+
+function editsIn(file: string, before: readonly CodeLine[], after: readonly CodeLine[]): EditedLine[] {
+  if (Math.max(before.length, after.length) > LINES_MAX) return [];
+  const tokensIn = (lines: readonly CodeLine[]) => lines.map(({ tokens }) => tokens);
+  return diffIndices(tokensIn(before), tokensIn(after)).flatMap(({ buffer1: [from, count], buffer2: [at, length] }) => {
+    const old = before.slice(from, from + count);
+    const now = after.slice(at, at + length);
+    // Only the line breaks differ.
+    if (tokensIn(old).join('') === tokensIn(now).join('')) return [];
+    const removed = old.filter(isCode).map(({ text }) => text);
+    // If only a brace has moved, that is the edit.
+    const added = now.some(isCode) || removed.length > 0 ? now.filter(isCode) : now;
+    const neighbours = [after.slice(at + length).find(isCode), after.slice(0, at).findLast(isCode)];
+    const lines = added.length > 0 ? added : neighbours.filter((it) => it !== undefined);
+    return lines.map(({ line }, place) => ({
+      file,
+      line,
+      isNeighbour: added.length === 0,
+      removed: place === 0 ? removed : [],
+    }));
+  });
+}
