@@ -91,7 +91,7 @@ function headOf(it: Evaluation): string {
     case 'switch':
       return `switches on ${value}`;
     case 'loop':
-      return `loops over ${use.isIn ? 'the keys of ' : ''}${isIterator(it.value) ? nameOf(it) : value}`;
+      return `loops over ${use.isIn ? 'the keys of ' : ''}${isObject(it.value) && isIterator(it.value) ? nameOf(it) : value}`;
     case 'throw':
       return `throws ${value}`;
     case 'return':
@@ -128,8 +128,12 @@ function withOperands(head: string, whole: Evaluation, focus = whole): string {
   const reads = [...(focus === whole ? [] : readsIn(focus)), ...(isField ? [] : ofWhole)];
   if (isRead(whole) && whole.isFinished && isBad(whole.value) && (use.kind === 'declaration' || form.kind !== 'call'))
     reads.unshift(whole);
-  const isTarget = (it: Evaluation) => form.kind.startsWith('assign') && nameOf(it) === nameOf(whole);
+  const isTarget = (it: Evaluation) => form.kind === (it.site.form.kind === 'variable' ? 'assign-variables' : 'assign-member') && nameOf(it) === nameOf(whole);
+  // The head has the values of its keys and of its short arguments.
+  const isInHead = (it: Evaluation) =>
+    it.parent === whole && it.site.form.kind === 'variable' && head.includes(nameOf(whole)) && ['key', 'argument'].includes(it.site.use.kind) && nameOf(whole).includes(textOf(it));
   const texts = reads
+    .filter((it) => isBad(it.value) || !isInHead(it))
     .toSorted((a, b) => Number(isBad(b.value)) - Number(isBad(a.value)))
     .map((it) => `${nameOf(it)} ${isTarget(it) ? 'was' : '='} ${textOf(it)}`);
   if (isField && focus.site.use.kind === 'property' && nameOf(focus) !== focus.site.use.name)

@@ -46,13 +46,20 @@ const lengths = {
   write: 1,
   /** From a statement to the condition, the call or the message that let it run. */
   control: 1.5,
+  /** From a condition to the one before it, as in a series of early returns. */
+  condition: 0.75,
   /** From an exception to the call that it interrupted. */
   call: 0.5,
   /** From a read to a branch that skipped a write to it. */
   skipped: 1.5,
+  /** From an effect to its fields. */
+  field: 1,
   /** From an effect to its other fields, if some are known to be wrong. */
   otherField: 2,
 };
+
+/** From a handler to its statements. */
+const inHandler = { action: 0.5, branch: 0.5, other: 2 };
 
 /** What is added to the distance of a line that seldom explains anything. The search passes through it for free. */
 const penalties = { copy: 1.5, dispatch: 3, status: 1.5, call: 1.5, initial: 1 };
@@ -200,7 +207,7 @@ class Search {
     if (isEffect && distance === 0) this.failing.add(parts.find((it) => isInside(it.by, by))?.by ?? by);
     const further = parts.length === 0 ? 0 : lengths.otherField;
     this.push(by, distance + further);
-    for (const it of originsIn(origin)) this.push(it, distance + further + lengths.value);
+    for (const it of originsIn(origin)) this.push(it, distance + further + lengths.field);
   }
 
   /** What a handler did, and the branches with which it decided against doing more. */
@@ -208,8 +215,9 @@ class Search {
     for (const it of this.graph.statements.get(event) ?? []) {
       if (it.frame.handler.isStatus) continue;
       const isResult = it.site.use.kind === 'return' && it.frame.call === undefined;
-      const acts = isResult || it.isWrite || it.effect !== undefined || this.skipped.skipsSomething(it);
-      this.push(it, distance + (acts ? 0 : lengths.object));
+      const acts = isResult || it.isWrite || it.effect !== undefined;
+      const decides = this.skipped.skipsSomething(it);
+      this.push(it, distance + (acts ? inHandler.action : decides ? inHandler.branch : inHandler.other));
     }
   }
 
@@ -224,7 +232,7 @@ class Search {
     for (const result of it.returns ?? []) followValue(result);
     for (const write of it.writes ?? []) follow(write, lengths.write);
     const { call, handler } = it.frame;
-    follow(it.guard ?? call ?? handler.trigger, lengths.control);
+    follow(it.guard ?? call ?? handler.trigger, it.guard !== undefined && it.site.use.kind === 'condition' ? lengths.condition : lengths.control);
     // The stack of an exception.
     if (!it.isFinished) follow(call, lengths.call);
     for (const { branch, words } of this.skipped.writesBefore(it)) {
