@@ -78,6 +78,7 @@ const conversations: readonly (readonly [line: string, changes?: Parameters<type
   ['hint 01 A --level 2'],
   ['hint 01 A --level 3'],
   ['hint 01 A --all'],
+  ['hint 01 A --where'],
   ['hint 01 X'],
   ['hint 01 A2'],
   ['hint 01 one-holder'],

@@ -229,13 +229,6 @@ describe('a student', () => {
     expect(await run(`replay ${/replay (\S+)/.exec(graded)?.[1]}`, student)).toMatch(/^1 .*Violation/);
   });
 
-  test('hint --where', async () => {
-    writeBug();
-    const [command = ''] =
-      /hint .*--where/.exec((await run('hint A', student)).split('Where to look').at(-1) ?? '') ?? [];
-    expect(await run(command, student)).toMatch(/^0 Where to look: .*onMessage +labs\/20-ring\/election.ts:\d+/s);
-  });
-
   test('debug', async () => {
     writeBug();
     expect(await run('debug --event 9999', student)).toMatch(/^2 This run has no event 9999. Try --event \d+/);

@@ -244,30 +244,21 @@ class CommandLine {
   }
 
   private hint() {
-    const command = this.command('hint', 'show the next hint, or where to look in your code')
+    this.command('hint', 'show the next hint')
       .argument('[lab]', optionalLabHelp)
       .argument('[about]', 'a step (A1, A2, …), a part (A, B, …) or a rule')
       .option('--level <n>', 'show the nth hint; later hints reveal more', positive)
       .option('--all', 'show all hints for the step, part or rule')
-      .addOption(
-        new Option('--where', 'name three functions to read first, by comparing failing and passing runs').conflicts([
-          'level',
-          'all',
-        ]),
+      .addOption(new Option('--where').hideHelp())
+      .action(
+        async (first: string | undefined, second: string | undefined, flags: Omit<HintArguments, 'lab' | 'about'>) => {
+          const isPart = second === undefined && /^[a-z]\d?$/i.test(first ?? ''); // `hint B`, `hint B2`
+          const lab = isPart ? undefined : first;
+          const about = isPart ? first : second;
+          const { hint } = await import('./commands/hint.ts');
+          this.code = await hint({ lab, about, ...flags }, this.context);
+        },
       );
-    withProgram(command, 'with --where: look in').action(
-      async (
-        first: string | undefined,
-        second: string | undefined,
-        flags: GradeFlags & Pick<HintArguments, 'level' | 'all' | 'where'>,
-      ) => {
-        const isPart = second === undefined && /^[a-z]\d?$/i.test(first ?? ''); // `hint B`, `hint B2`
-        const lab = isPart ? undefined : first;
-        const about = isPart ? first : second;
-        const { hint } = await import('./commands/hint.ts');
-        this.code = await hint({ lab, about, ...flags, source: sourceFromFlags(flags) }, this.context);
-      },
-    );
   }
 
   private reset() {

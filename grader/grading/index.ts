@@ -98,7 +98,6 @@ export { runsOf } from './judge/lab/judge-tests.ts';
 export { entriesIn } from './judge/lab/lab-files.ts';
 export { type OfficialKey, officialKeyOf, officialSeed } from './judge/lab/official.ts';
 export { isOpen, openPoints, pointsOf, safetyCapOf } from './judge/lab/score.ts';
-export { type Spectrum, type Suspect, suspectsIn } from './judge/lab/suspects.ts';
 export {
   Counterexample,
   Failure,

@@ -11,9 +11,8 @@ import type { Lesson } from '../../grading/course/lesson.ts';
 import type { Manifest } from '../../grading/course/manifest.ts';
 import { loadLesson } from '../../grading/loader/load-lesson.ts';
 import { brokenRule, currentStep, hintsUsed, hintsUsedIn, type Logbook } from '../../grading/loader/logbook.ts';
-import type { ProgramSource } from '../../grading/loader/read-program.ts';
 import { hintLines } from '../../student/watch/lesson-lines.ts';
-import { hintCommand, lessonPath, whereCommand } from '../../views/reports/commands.ts';
+import { hintCommand, lessonPath, shortLab } from '../../views/reports/commands.ts';
 import { leftAndRight } from '../../views/reports/layout.ts';
 import { plural, type Style, styleOf } from '../../views/reports/style.ts';
 import type { Context } from '../context.ts';
@@ -27,23 +26,17 @@ export interface HintArguments {
   readonly about?: string | undefined;
   readonly level?: number | undefined;
   readonly all?: boolean | undefined;
+  /** Known only in order to say that it was removed. */
   readonly where?: boolean | undefined;
-  readonly source: ProgramSource;
 }
 
 export async function hint(args: HintArguments, context: Context): Promise<ExitCode> {
   const { terminal } = context;
   const course = await context.course();
   const lab = await labOrCurrent(course, args.lab);
+  if (args.where)
+    throw new UsageError(`--where was removed. The report now shows the lines: npx lockstep grade ${shortLab(lab.id)}`);
   const lesson = loadLesson(lab.id, course.root);
-  if (args.where) {
-    const { hintWhere } = await import('./hint-where.ts');
-    return hintWhere(lab, subjectOf(args.about, lab, lesson), args.source, context);
-  }
-  if (args.source.kind !== 'handed-in')
-    throw new UsageError(
-      'The written hints are the same for every program. To find out where to look in this one, add --where.',
-    );
   const style = styleOf(terminal);
   const logbook = readLogbook(course.root);
   if (args.about === undefined) {
@@ -75,15 +68,8 @@ export async function hint(args: HintArguments, context: Context): Promise<ExitC
   const further =
     subject === undefined ? notes : ` For the whole part: ${style.ink.cyan(`${hintCommand(lab.id, part.id)} --all`)}`;
   lines.push('', last < count ? `Still stuck? ${style.ink.cyan(next)}` : `That was the last hint.${further}`);
-  lines.push(`Where to look in your code: ${style.ink.cyan(whereCommand(lab.id, args.about, 'handed in'))}`);
   terminal.out(`${lines.join('\n')}\n`);
   return exit.ok;
-}
-
-function subjectOf(about: string | undefined, lab: Manifest, lesson: Lesson) {
-  if (about === undefined) return {};
-  const { part, step } = hintsAbout(about, lab, lesson, ''); // refuses a name that the lab does not have
-  return about.length === 1 || step !== undefined ? { part: part.id } : { part: part.id, rule: about };
 }
 
 function hintsAbout(about: string, lab: Manifest, lesson: Lesson, logbook: Logbook): Hints {

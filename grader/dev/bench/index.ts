@@ -7,8 +7,6 @@
 import type { Benchmark, Say } from './timing.ts';
 
 export interface BenchOptions {
-  /** A benchmark that samples the variants takes one in this many. */
-  readonly every?: number | undefined;
   /** The commit with which `cost` compares the current one. */
   readonly against?: string | undefined;
 }
@@ -21,7 +19,6 @@ const benchmarks: { readonly [name: string]: (options: BenchOptions) => Promise<
   'outage-10': async () => (await import('./outage.ts')).outage,
   nemesis: async () => (await import('./nemesis.ts')).correctPrograms,
   'nemesis-wrong': async () => (await import('./nemesis.ts')).wrongPrograms,
-  suspects: async ({ every }) => (await import('./suspects.ts')).suspects(every),
   class: async () => (await import('./classes.ts')).wholeClass,
   quiz: async () => (await import('./classes.ts')).quiz,
   cost: async ({ against }) => (await import('./cost.ts')).cost('whole', against),

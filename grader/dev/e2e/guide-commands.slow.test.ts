@@ -142,7 +142,6 @@ describe('a student', () => {
     await run('npx lockstep grade 00 --test hello', /^0 .*outputs/);
     await run('npx lockstep grade 00 --test lossy-storm --seed 17', /^[014] .*seed 17/);
     await run('npx lockstep grade --format problems', /^1 .*client.ts:\d+/);
-    await run('npx lockstep hint 00 --where');
     await startAndStop('npx lockstep debug 00', DEBUGGER);
     await startAndStop('npx lockstep debug 00 --test hello --event 4', DEBUGGER);
   });
@@ -155,7 +154,6 @@ describe('a student', () => {
     await run('npx lockstep grade 01 --format junit --out report.xml', /^1 /);
     expect(read('report.xml')).toContain('<failure');
     await run('npx lockstep hint 01 B');
-    await run('npx lockstep hint 01 B --where');
     await startAndStop('npx lockstep debug 01', DEBUGGER);
     await startAndStop('npx lockstep play 01', ADDRESS);
     await run('npx lockstep reset 01', /^2 .*Cannot ask for confirmation without a terminal/);

@@ -139,7 +139,6 @@ const figures: Record<string, Record<string, number>> = {
     'to # characters': constant('engine/tracer/printer', 'TEXT_MAX'),
     'keeps # times': constant('grading/judge/runs/details', 'named') / constant('grading/judge/runs/details', 'usual'),
     'to # schedules': constant('engine/model-checker/explore', 'AUDITED'),
-    'names # functions': constant('views/reports/suspects', 'SUSPECTS_MAX'),
     'to # more events': constant('views/diagram/wait-events', 'printing'),
   },
   'labs/differences.md': {

@@ -4,8 +4,7 @@ import type { Choice } from '../../engine/trace/transcript.ts';
 import type { BuiltProgram, Program } from '../compiler/program.ts';
 import type { Manifest } from '../course/manifest.ts';
 import type { TestFailure } from './kinds/test-failure.ts';
-import type { Spectrum } from './lab/suspects.ts';
-import type { Failure, GradeReport, TestResult } from './report.ts';
+import type { GradeReport, TestResult } from './report.ts';
 import type { RuleVerdict } from './verdict.ts';
 
 /** Which tests to judge. Default: all that are assigned. */
@@ -148,11 +147,6 @@ export interface TaskWorker {
 
 export interface Judge {
   grade(request: GradeRequest): Promise<GradeOutcome>;
-  /**
-   * Compares what the program executes in runs with this failure, which is from its report, and in runs that pass.
-   * Undefined if the failure has no saved run. Throws a `CourseError` for a bug in the course.
-   */
-  spectrum(lab: string, program: Program, failure: Failure): Promise<Spectrum | undefined>;
   /**
    * Lets `work` run tasks in one worker and its guest. Undefined if the request is aborted or the worker has ended.
    * Throws a `CourseError` for a bug in the course.

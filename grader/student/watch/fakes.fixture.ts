@@ -48,7 +48,6 @@ export function fakeJudge(answer: (request: GradeRequest) => GradeOutcome | Prom
       return answer(request);
     },
     withWorker: async () => undefined,
-    spectrum: async () => undefined,
     tests: async () => sampleReport({}).tests,
     async close() {
       judge.closed = true;

@@ -3,7 +3,7 @@
  * that change.
  */
 import { partsDone } from '../../grading/loader/logbook.ts';
-import { playCommand, shortLab, whereCommand } from '../../views/reports/commands.ts';
+import { playCommand, shortLab } from '../../views/reports/commands.ts';
 import { warningSection } from '../../views/reports/diagnostics.ts';
 import { hang, leftAndRight } from '../../views/reports/layout.ts';
 import { isLabDone, milestoneLines } from '../../views/reports/milestone.ts';
@@ -38,23 +38,11 @@ export function newsOf(state: WatchState, style: Style): string[][] {
     milestone ? milestoneLines(milestone, style, { start, play }) : [],
     notice ? say('', notice.text).map(style.ink.yellow) : [],
     hint && hints
-      ? [
-          ...hintLines(`Hint ${hint.level} of ${hints.texts.length}  `, hints, hint.level, state.lab.id, style).map(
-            style.ink.cyan,
-          ),
-          ...whereLines(state, style),
-        ]
+      ? hintLines(`Hint ${hint.level} of ${hints.texts.length}  `, hints, hint.level, state.lab.id, style).map(
+          style.ink.cyan,
+        )
       : [],
   ];
-}
-
-/** Offers `hint --where` for the failure that is shown. */
-function whereLines(state: WatchState, { ink, width }: Style): string[] {
-  const topic = topicOf(state);
-  if (topic?.kind !== 'failure') return [];
-  const isRule = state.lab.parts.some(({ points }) => Object.hasOwn(points, topic.id));
-  const command = whereCommand(state.lab.id, isRule ? topic.id : topic.part.id, 'handed in');
-  return hang('Where to look: ', command, width).map(ink.dim);
 }
 
 /** Renders the topic, of which `room` lines are visible at first. A stale topic is grey. */

@@ -73,9 +73,6 @@ export const lessonPath = (lab: string): string => `labs/${lab}/README.md`;
 export const playCommand = (lab: string): string => `npx lockstep play ${shortLab(lab)}`;
 /** `about`: a part or a rule. */
 export const hintCommand = (lab: string, about: string): string => `npx lockstep hint ${shortLab(lab)} ${about}`;
-/** `program`: its label. */
-export const whereCommand = (lab: string, about: string | undefined, program: string): string =>
-  `${hintCommand(lab, about ?? '').trimEnd()} --where${programFlags(program)}`;
 /** Where a counterexample is saved, relative to the current folder. */
 export const transcriptPath = (name: string, folder = '.lockstep'): string =>
   `${folder}/${name.endsWith('.lockstep') ? name : `${name}.lockstep`}`;

@@ -136,13 +136,6 @@ export function openJudge(options: JudgeOptions = {}): Judge {
       else if (options.warm && pool === chosen) for (const worker of chosen.workers) worker.warmUp();
       return outcome;
     },
-    async spectrum(lab, program, failure) {
-      const [worker] = (await poolFor(lab, 1)).workers;
-      const job = { manifest: loadManifest(lab), program: await buildFor(worker, program, true), failure };
-      const answer = await askOne(worker, { kind: 'cover', job, hasGuest: worker.hasGuest() }, {});
-      if (!options.warm) worker.dismiss();
-      return answer?.kind === 'covered' ? answer.spectrum : undefined;
-    },
     async withWorker(request, work) {
       const [worker] = (await poolFor(request.lab, 1)).workers;
       const { signal } = request;

@@ -13,7 +13,6 @@ import { Cancelled, type GradingSession, judgeTests } from '../lab/judge-tests.t
 import { entriesIn } from '../lab/lab-files.ts';
 import { reportOf } from '../lab/lab-report.ts';
 import { officialSeed } from '../lab/official.ts';
-import { spectrumOf } from '../lab/spectrum.ts';
 import { RunCache } from '../runs/run-cache.ts';
 import { unlessStopped } from '../runs/shrink-counterexample.ts';
 import { GuestRunner } from './guest-runner.ts';
@@ -87,18 +86,11 @@ export function serveJudge(suite: Suite, handleTask?: TaskHandler): void {
         return { kind: 'graded', ...reportOf(message.job, suite, message.judged, session) };
       }
       const current = load(message.job.program, message.job.manifest, message.hasGuest)();
-      switch (message.kind) {
-        case 'cover':
-          return { kind: 'covered', spectrum: spectrumOf(message.job, suite, current) };
-        case 'task':
-          if (handleTask === undefined) throw new Error('a task needs a judge with a `workerEntry`');
-          return {
-            kind: 'done',
-            result: unlessStopped({ checkCancelled() {} }, current, () => handleTask(message.job, current)),
-          };
-        default:
-          return message satisfies never;
-      }
+      if (handleTask === undefined) throw new Error('a task needs a judge with a `workerEntry`');
+      return {
+        kind: 'done',
+        result: unlessStopped({ checkCancelled() {} }, current, () => handleTask(message.job, current)),
+      };
     } catch (error) {
       if (error instanceof Cancelled) return { kind: 'cancelled' };
       return { kind: 'course-bug', text: error instanceof Error ? error.message : String(error) };

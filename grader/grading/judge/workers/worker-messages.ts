@@ -9,8 +9,6 @@ import type { Entry } from '../lab/lab-files.ts';
 import type { LabJob } from '../lab/lab-job.ts';
 import type { Reported } from '../lab/lab-report.ts';
 import type { JudgedTest } from '../lab/score.ts';
-import type { SpectrumJob } from '../lab/spectrum.ts';
-import type { Spectrum } from '../lab/suspects.ts';
 import type { Sharing } from '../lab/test-queue.ts';
 
 /** Shared memory for a thread that blocks: 32-bit counters. */
@@ -34,7 +32,6 @@ export type ToWorker =
       /** The previous job's guest is still running, and may be reused for this program. */
       readonly hasGuest: boolean;
     }
-  | { readonly kind: 'cover'; readonly job: SpectrumJob; readonly hasGuest: boolean }
   | { readonly kind: 'task'; readonly job: Task; readonly hasGuest: boolean }
   /** All tests of the last job have been judged; build the report. */
   | { readonly kind: 'report'; readonly job: LabJob; readonly judged: readonly JudgedTest[] };
@@ -50,7 +47,6 @@ export type FromWorker =
 export type Answer =
   | { readonly kind: 'judged'; readonly judged: readonly JudgedTest[] }
   | ({ readonly kind: 'graded' } & Reported)
-  | { readonly kind: 'covered'; readonly spectrum: Spectrum | undefined }
   | { readonly kind: 'done'; readonly result: unknown }
   | { readonly kind: 'cancelled' }
   | { readonly kind: 'course-bug'; readonly text: string };

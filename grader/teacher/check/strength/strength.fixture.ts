@@ -57,7 +57,6 @@ const ruleOf: { readonly [test: string]: string } = { 'safe-law': 'safe', 'live-
 /** `before` is called before each program is graded, unless the request's cache says that it has been. */
 export const numbersJudge = (before: (request: GradeRequest) => void = () => {}): Judge => ({
   withWorker: async () => undefined,
-  spectrum: async () => undefined,
   tests: async () => [],
   close: async () => {},
   async grade(request) {
