@@ -8,6 +8,7 @@ import type { ProgramSource } from '../grading/loader/read-program.ts';
 import { pageAssets, type ServeOptions, type Serving, serve } from '../web/lab/serve.ts';
 import { type LoadedLab, loadLab } from '../web/playground/load-lab.ts';
 import type { Context } from './context.ts';
+import { historyUseOf, versionsFor } from './history-file.ts';
 import { readLogbook } from './logbook-file.ts';
 
 /** With all of its tests, so that any counterexample can continue in the playground. Throws a CourseError. */
@@ -25,6 +26,7 @@ export async function serveLabPage(
   const course = await context.course();
   const { manifest } = lab;
   const isOwn = source.kind === 'handed-in';
+  const historyUse = historyUseOf(source);
   const notesFile = context.isStudentCopy ? 'index.html' : 'notes.md';
   const lectures = join(course.root, 'lectures');
   const folders = existsSync(lectures) ? readdirSync(lectures) : [];
@@ -40,6 +42,7 @@ export async function serveLabPage(
       const logged = isOwn && request.quick ? failedBefore(readLogbook(course.root), manifest.id) : [];
       return grade({ ...request, failedBefore: request.failedBefore ?? logged });
     },
+    baselines: (program, report) => versionsFor(course.root, manifest, { program, report }, historyUse).baselines,
     chapters: folders.filter((folder) => existsSync(join(lectures, folder, notesFile))),
     siteFile: context.isStudentCopy
       ? (path) => builtFile(course.root, path)

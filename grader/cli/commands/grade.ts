@@ -24,6 +24,7 @@ import { renderHtml } from '../../web/report/html.ts';
 import type { Context, Course } from '../context.ts';
 import { saveCounterexamples } from '../counterexamples.ts';
 import { type ExitCode, exit } from '../exit.ts';
+import { historyUseOf, versionsFor } from '../history-file.ts';
 import { labOrCurrent, readLogbook, writeLogbook } from '../logbook-file.ts';
 import { partOf } from '../part-of.ts';
 import { progressOn } from '../progress.ts';
@@ -170,10 +171,11 @@ async function showReport(
 ): Promise<ExitCode> {
   const { typeErrors, warnings } = await diagnosticsOf(graded, context);
   const report = withWarnings(outcome.report, warnings);
-  const { args } = graded;
+  const { args, course, lab, program } = graded;
   const { terminal } = context;
   const saving = saveCounterexamples(report, context.cwd);
-  const notes = { engineNotes: outcome.engineNotes, typeErrors };
+  const versions = versionsFor(course.root, lab, { program, report }, historyUseOf(args.source, isForPoints(args)));
+  const notes = { engineNotes: outcome.engineNotes, typeErrors, ...versions };
   const options = {
     saved: saving.kind === 'saved',
     show: args.show,
@@ -188,13 +190,12 @@ async function showReport(
   const file = () => {
     if (args.format === 'json') return renderJson(report);
     if (args.format === 'junit') return junitOf(report);
-    if (args.format === 'problems') return renderProblemList(report, graded.program.files);
+    if (args.format === 'problems') return renderProblemList(report, program.files);
     return renderText(report, { width: 80, color: false, unicode: true, ...options });
   };
   const page = () =>
     renderHtml(report, {
       ...notes,
-      program: graded.program,
       show: args.show,
       runsFolder: options.saved ? '.lockstep' : undefined,
     });

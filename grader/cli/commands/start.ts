@@ -12,6 +12,7 @@ import { hang } from '../../views/reports/layout.ts';
 import { styleOf } from '../../views/reports/style.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
+import { recordStart } from '../history-file.ts';
 import { labOrCurrent, writeLogbook } from '../logbook-file.ts';
 import { resetFiles } from './reset.ts';
 
@@ -49,6 +50,7 @@ export async function startLab(args: StartArguments, context: Context): Promise<
     const how = steps?.isInClass ? '' : ', as a comment: move them into your class';
     say(`Copied ${source} to ${path}${steps ? `, and added the new steps at line ${steps.line}${how}` : ''}.`);
   }
+  if (files.length > 0) recordStart(course.root, lab, Object.fromEntries(files.map(({ name, text }) => [name, text])));
   const earlier = lab.continues?.lab ?? '';
   if (args.from === 'own' && files.some(({ own }) => /\btodo\(/.test(own)))
     say(

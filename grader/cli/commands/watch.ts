@@ -19,6 +19,7 @@ import { scoreWords } from '../../views/reports/text.ts';
 import type { Context } from '../context.ts';
 import { saveCounterexamples } from '../counterexamples.ts';
 import { type ExitCode, exit } from '../exit.ts';
+import { versionsFor } from '../history-file.ts';
 import { labOrCurrent, readLogbook } from '../logbook-file.ts';
 import { partOf } from '../part-of.ts';
 import { LabPages, runSideEffect } from '../side-effects.ts';
@@ -67,6 +68,7 @@ export async function watchLab(args: WatchArguments, context: Context): Promise<
       read: (one) => course.program(one, { kind: 'handed-in' }),
       grade,
       diagnose: ({ id }, program, aborted) => diagnose(id, program, course.root, aborted),
+      versions: (one, graded, early) => versionsFor(course.root, one, graded, early ? 'read' : 'record'),
       notice: context.isRestarted
         ? 'The course has changed, so your program is being graded with the new version.'
         : undefined,

@@ -41,7 +41,7 @@ export const mayImport: { readonly [group: string]: { readonly [module: string]:
     course: ['codec'],
     codec: ['course'],
     loader: ['course'],
-    work: ['course', 'loader'],
+    work: ['course', 'loader', 'judge'],
     start: ['course', 'loader', 'work'],
     compiler: ['course', 'loader'],
     sandbox: ['course', 'codec', 'loader', 'compiler'],

@@ -13,6 +13,8 @@ import { courseRoot } from '../../grading/loader/root.ts';
 import { makeTempFolder } from '../../grading/sandbox/process/temp-folder.ts';
 import type { Edition } from '../../teacher/site/edition.ts';
 import { zipOf } from '../../web/editor/archive.ts';
+import { Records } from '../../web/editor/records.ts';
+import { MemoryArea, Store } from '../../web/editor/store.ts';
 
 const LAB = '00-warm-up';
 const labs = [LAB, '05-raft-election', '06-raft-replication', '07-raft-membership'];
@@ -58,6 +60,20 @@ const shows = (page: Page, text: string) => page.locator('.cm-line', { hasText: 
 const ticks = (page: Page) => page.locator('#step-list a:has([data-state=done])').allTextContents();
 const result = (page: Page) => page.getByRole('region', { name: 'Result' });
 const isAt = (page: Page, step: string) => page.locator(`.lesson[data-screen=${step}]`).waitFor();
+
+async function historyIn(page: Page) {
+  const area = new MemoryArea();
+  for (const [key, value] of await page.evaluate<[string, string][]>('Object.entries(localStorage)'))
+    area.setItem(key, value);
+  return new Records(
+    new Store(
+      () => area,
+      () => new MemoryArea(),
+    ),
+    new URL(site.address).pathname,
+    LAB,
+  ).history;
+}
 
 /** Grades by keyboard, and returns the status line. */
 async function grade(page: Page): Promise<string> {
@@ -122,6 +138,13 @@ test('a student finishes lab 00, reloading midway, and `class` gives the zip the
   const { 'client.ts': client = '' } = handInFiles(LAB, { kind: 'mistake', id: `B1: ${mistake}` });
   await openFiles(page, { 'client.ts': client.replace('this.waiting.add(', "console.log('asking'); $&") });
   expect(await grade(page)).toContain('B1 does not work yet');
+  // The version from before the reload and before this attempt is there for the report to compare with.
+  const { passes } = await historyIn(page);
+  const versions = passes.filter(({ id }) => id === 'A1').map(({ kind, files }) => [kind, files['client.ts']]);
+  expect(versions).toEqual([
+    ['first', expect.stringMatching(/ticket: message\.ticket.*todo\('B1/s)],
+    ['last', expect.stringContaining("console.log('asking')")],
+  ]);
   await result(page).locator('.printed').getByText('asking').first().waitFor();
   const reason = await result(page).locator('.verdict').boundingBox();
   expect(Number(reason?.y) + Number(reason?.height)).toBeLessThan(Number((await status(page).boundingBox())?.y));

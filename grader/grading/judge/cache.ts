@@ -1,7 +1,8 @@
 /**
- * The files in .lockstep/cache/: test results (`grading/judge/lab/cached-results.ts`), the outcomes of whole steps of
- * `check` and `handout`, and the reports and quiz questions of a class. They are safe to delete, and are never synced.
- * Whatever cannot be computed again belongs in the records (`teacher/class/records/`).
+ * The files in .lockstep/cache/: test results (`grading/judge/lab/cached-results.ts`), earlier versions of a student's
+ * program (`grading/work/history.ts`), the outcomes of whole steps of `check` and `handout`, and the reports and quiz
+ * questions of a class. They are safe to delete, and are never synced. Whatever must not be lost belongs in the records
+ * (`teacher/class/records/`).
  */
 import { createHash } from 'node:crypto';
 import { readFileSync, rmSync } from 'node:fs';

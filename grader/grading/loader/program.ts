@@ -46,3 +46,7 @@ export interface Program {
   /** The URL of their folder, for a debugger. Absent when the program is not in a folder. Never part of a report. */
   readonly folder?: string;
 }
+
+/** Path → text, without the files that the lab provides. Those may be the solution's, and a report may be passed on. */
+export const ownFilesOf = ({ files, given = [] }: Pick<Program, 'files' | 'given'>): Record<string, string> =>
+  Object.fromEntries([...files].filter(([name]) => !given.includes(name)));

@@ -1,7 +1,7 @@
 /** Derives logbook entries and milestones from a report on the student's own program. */
 
 import type { Manifest } from '../../grading/course/manifest.ts';
-import type { GradeReport, PartResult, PropertyResult, TestResult } from '../../grading/judge/report.ts';
+import type { GradeReport, TestResult } from '../../grading/judge/report.ts';
 import { isCutOff } from '../../grading/judge/verdict.ts';
 import {
   brokenRule,
@@ -12,6 +12,7 @@ import {
   partsDone,
   withEntries,
 } from '../../grading/loader/logbook.ts';
+import { isPartDone, isWhole } from '../../grading/work/parts-done.ts';
 import type { Milestone } from '../../views/reports/milestone.ts';
 import { isWaiting, nextStepOf } from '../../views/reports/next-step.ts';
 
@@ -42,27 +43,6 @@ export const failureEntries = (lab: string, failed: readonly TestResult[]): Logb
       seed: kind === 'storm' ? failingSeed : null,
     }));
 
-/** Whether the part is done; undefined if the report cannot tell. `done`: the parts that were done before. */
-function isPartDone(report: GradeReport, part: PartResult, done: readonly string[]): boolean | undefined {
-  const { id, points, of, properties, buildsOn, cap, charges } = part;
-  if (isWaiting(report, id)) return nextStepOf(report, id) === undefined ? undefined : false;
-  if (points === of) {
-    if (nextStepOf(report, id) !== undefined) return undefined;
-    // The tests that were left out might have lowered its points.
-    const hasOpenBase = report.parts.some((it) => buildsOn.includes(it.id) && it.points < it.of);
-    const isSkipped = report.tests.some(
-      (test) => test.part === id && (test.why === 'skipped' || (test.why === 'waiting' && hasOpenBase)),
-    );
-    return isSkipped || (report.asked.part !== null && !buildsOn.every((it) => done.includes(it))) ? undefined : true;
-  }
-  // A file that briefly fails to compile does not undo a finished part.
-  const isUnjudged = ({ verdict, why }: PropertyResult) =>
-    verdict === 'rejected' || verdict === 'stopped' || why === 'skipped' || why === 'waiting' || why === 'cut-short';
-  const missing = properties.filter((rule) => rule.points < rule.of);
-  const isCertain = charges.length > 0 || (cap !== null && cap.cause !== 'endless');
-  return !isCertain && missing.length > 0 && missing.every(isUnjudged) ? undefined : false;
-}
-
 export function achievementsOf(
   report: GradeReport,
   lab: Manifest,
@@ -70,11 +50,7 @@ export function achievementsOf(
   logbook: Logbook,
 ): { readonly entries: readonly LogbookEntry[]; readonly milestone: Milestone } {
   const before = partsDone(logbook, lab.id);
-  const { only, perStorm, perModelCheck, perStatisticalTest } = report.seeds;
-  const isWhole = [report.asked.test, only, perStorm, perModelCheck, perStatisticalTest].every(
-    (limit) => limit === null,
-  );
-  const graded = isWhole ? report.parts : [];
+  const graded = isWhole(report) ? report.parts : [];
   const parts = graded.flatMap((part) => {
     const isDone = isPartDone(report, part, before);
     return isDone === undefined || isDone === before.includes(part.id)
@@ -96,7 +72,7 @@ export function achievementsOf(
     .map(({ test }): LogbookEntry => ({ kind: 'failed', lab: lab.id, test }));
   // Only a quick run retries the recorded seed.
   const failures = report.seeds.kind === 'quick' ? fixed : failureEntries(lab.id, failedIn(report));
-  const entries = [...parts, ...broken, ...steps, ...(isWhole ? failures : [])];
+  const entries = [...parts, ...broken, ...steps, ...(isWhole(report) ? failures : [])];
   const fresh = parts.filter(({ isDone }) => isDone).map(({ part }) => part);
   const done = partsDone(withEntries(logbook, entries), lab.id);
   return { entries, milestone: { lab, fresh, done, nextLab: labs.find(({ id }) => id > lab.id) } };

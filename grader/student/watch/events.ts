@@ -4,6 +4,7 @@ import type { Manifest } from '../../grading/course/manifest.ts';
 import type { TypeProblem } from '../../grading/diagnostics/type-checker.ts';
 import type { Asked, GradeOutcome, Progress } from '../../grading/judge/api.ts';
 import type { LogbookEntry } from '../../grading/loader/logbook.ts';
+import type { ReportNotes } from '../../views/reports/topic-entries.ts';
 
 export type WatchEvent =
   /** A hand-in file changed on disk. */
@@ -40,12 +41,16 @@ export interface View {
 export type WatchOutcome =
   Graded | Exclude<GradeOutcome, { readonly kind: 'graded' }> | { readonly kind: 'failed'; readonly text: string };
 
+/** The program that was graded, and the earlier ones with which to compare it. */
+export type Versions = Pick<ReportNotes, 'files' | 'baselines'>;
+
 /** `asked`: the request that gave this report. */
-export type Graded = Extract<GradeOutcome, { readonly kind: 'graded' }> & {
-  readonly asked: Asked;
-  readonly isEarly?: boolean;
-  readonly typeErrors: readonly TypeProblem[];
-};
+export type Graded = Extract<GradeOutcome, { readonly kind: 'graded' }> &
+  Versions & {
+    readonly asked: Asked;
+    readonly isEarly?: boolean;
+    readonly typeErrors: readonly TypeProblem[];
+  };
 
 /**
  * A save starts a `quick` run. If that finds nothing, a `full` run follows and then, on request, rounds of `more`

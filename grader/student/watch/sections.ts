@@ -66,7 +66,7 @@ export function topicSection(state: WatchState, style: Style, room: number): str
 
 function reportLines(
   state: WatchState,
-  { report, engineNotes, typeErrors }: Graded,
+  { report, engineNotes, typeErrors, files, baselines }: Graded,
   view: View,
   room: number,
 ): string[] {
@@ -81,7 +81,7 @@ function reportLines(
           ...stepLines(report, it, lesson, view.diagrams ? style : { ...style, divider: '' }),
           ...warningSection(report, style),
         ]
-      : topicLines(report, it, { ...view, engineNotes, typeErrors });
+      : topicLines(report, it, { ...view, engineNotes, typeErrors, files, baselines });
   const lines =
     topic === undefined
       ? [...successLines(state, style), ...printed, ...warningSection(report, style)]

@@ -54,6 +54,7 @@ async function watched(
     read: async () => ({ label: 'handed in', files: new Map([[file, readFileSync(join(folder, file), 'utf8')]]) }),
     grade: (request) => (request.longTests ? answerAfter(0, request) : judge.grade(request)),
     diagnose: async () => ({ typeErrors: [], warnings: [] }),
+    versions: () => ({}),
     draw: () => {},
     listen: (give) => {
       post = give;
@@ -139,4 +140,28 @@ test('keys', () => {
     '\u001b[15~',
     '\u001b',
   ]);
+});
+
+test('an early report has its program and baselines too, but only the whole one is recorded', async () => {
+  const shown = new Map<boolean, unknown>();
+  const stop = new AbortController();
+  await watchLab({
+    labs: [sampleManifest],
+    lab: sampleManifest,
+    logbook: '',
+    view,
+    folderOf: () => folder,
+    run: async () => undefined,
+    read: async () => ({ label: 'handed in', files: new Map([[file, 'text']]) }),
+    grade: (request) => answerAfter(0, request),
+    diagnose: async () => ({ typeErrors: [], warnings: [] }),
+    versions: (_lab, { program }, isEarly) => ({ files: { [file]: `${program.files.get(file)}, early: ${isEarly}` } }),
+    draw({ outcome }) {
+      if (outcome?.kind !== 'graded') return;
+      shown.set(outcome.isEarly === true, outcome.files?.[file]);
+      if (!outcome.isEarly) stop.abort();
+    },
+    signal: stop.signal,
+  });
+  expect([shown.get(true), shown.get(false)]).toEqual(['text, early: true', 'text, early: false']);
 });

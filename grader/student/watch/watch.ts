@@ -3,6 +3,7 @@
 import type { Manifest } from '../../grading/course/manifest.ts';
 import type { Diagnostics } from '../../grading/diagnostics/type-checker.ts';
 import type { Asked, GradeOutcome, GradeRequest, Progress } from '../../grading/judge/api.ts';
+import type { GradeReport } from '../../grading/judge/report.ts';
 import { hashFiles } from '../../grading/loader/hash.ts';
 import type { Logbook } from '../../grading/loader/logbook.ts';
 import type { Program } from '../../grading/loader/program.ts';
@@ -10,7 +11,7 @@ import { type FileWatch, watchFiles } from '../../grading/loader/watch-files.ts'
 import { withWarnings } from '../../views/reports/diagnostics.ts';
 import { topicsOf } from '../../views/reports/topics.ts';
 import { EventQueue } from './event-queue.ts';
-import type { Depth, SideEffect, View, WatchEffect, WatchEvent, WatchOutcome } from './events.ts';
+import type { Depth, Graded, SideEffect, Versions, View, WatchEffect, WatchEvent, WatchOutcome } from './events.ts';
 import { open } from './grading.ts';
 import { next } from './next.ts';
 import type { WatchState } from './state.ts';
@@ -35,6 +36,8 @@ export interface WatchOptions {
   readonly grade: (request: GradeRequest, depth: Depth) => Promise<GradeOutcome>;
   /** Never rejects. */
   readonly diagnose: (lab: Manifest, program: Program, signal: AbortSignal) => Promise<Diagnostics>;
+  /** Never throws. Unless the report `isEarly`, it also records what the program has passed. */
+  readonly versions: (lab: Manifest, graded: { program: Program; report: GradeReport }, isEarly: boolean) => Versions;
   /** Resolves to a message for the student, if there is one. */
   readonly run: (sideEffect: SideEffect) => Promise<string | undefined>;
   readonly draw: (state: WatchState) => void;
@@ -176,6 +179,10 @@ class EffectRunner {
       const { typeErrors, warnings } = await diagnosed;
       return { ...outcome, report: withWarnings(outcome.report, warnings), asked, typeErrors };
     };
+    const withVersions = (outcome: Graded, isEarly: boolean): Graded => ({
+      ...outcome,
+      ...this.options.versions(lab, { program, report: outcome.report }, isEarly),
+    });
     if (depth === 'quick' && asked.test === undefined) {
       // These results are cached, so the whole quick run does not repeat them.
       const outcome = await grade({
@@ -187,9 +194,12 @@ class EffectRunner {
       if (outcome.kind !== 'graded') return outcome;
       const [first] = topicsOf(outcome.report);
       const isWorkedOn = first?.kind === 'next-step' && !outcome.report.unstarted.includes(first.part.id);
-      if (first?.kind === 'failure' || isWorkedOn) this.post({ kind: 'early', grading, outcome });
+      if (first?.kind === 'failure' || isWorkedOn)
+        this.post({ kind: 'early', grading, outcome: withVersions(outcome, true) });
     }
-    return grade({ onProgress });
+    const outcome = await grade({ onProgress });
+    // Cancelling ends the guests, which may look like a failure of the program.
+    return outcome.kind === 'graded' && !signal.aborted ? withVersions(outcome, false) : outcome;
   }
 }
 

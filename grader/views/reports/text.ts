@@ -33,11 +33,12 @@ import { openedRunLines, printedLines, undrawnLines } from './opened-run.ts';
 import { hasRules, overview, totalNotJudged } from './overview.ts';
 import { plainPage, plural, type Standing, type Style, sanitised, styleOf, type TextOptions } from './style.ts';
 import { heading, summary } from './summary.ts';
+import type { ReportNotes } from './topic-entries.ts';
 import { type TopicOptions, topicLines } from './topic-lines.ts';
 import { failureOf, openRules, type Topic, topicsOf } from './topics.ts';
 import { isUntouched } from './unstarted.ts';
 
-export interface ReportTextOptions extends TextOptions, Pick<TopicOptions, 'engineNotes' | 'typeErrors' | 'showsRun'> {
+export interface ReportTextOptions extends TextOptions, ReportNotes, Pick<TopicOptions, 'showsRun'> {
   /** Whether the counterexamples were saved. Default: true. */
   readonly saved?: boolean;
   /** Where they were saved. Default: .lockstep/. */
@@ -213,7 +214,10 @@ export function renderCounterexample(
 }
 
 /** Formats a counterexample for a reader who has not seen the program: `briefLines`. */
-export const renderBriefly = (counterexample: Counterexample, options: TextOptions): string =>
+export const renderBriefly = (
+  counterexample: Counterexample,
+  options: TextOptions & Pick<ReportNotes, 'files'>,
+): string =>
   joinLines(briefLines(sanitised(counterexample, options.unicode), verdictOf(counterexample), styleOf(options)));
 
 /** Its counterexample, or else just its explanation and location. */

@@ -2,11 +2,14 @@
  * The script of a lab's page on the site. It never runs the program unless asked to, so that a program which exhausts
  * the tab's memory cannot do so again after a reload. Opening a share counts as asking.
  */
+
 import type { Static, TSchema } from '@sinclair/typebox';
 import { html, render } from 'lit-html';
 import { decodeTranscript } from '../../engine/trace/transcript.ts';
 import type { Diagnostics } from '../../grading/diagnostics/type-checker.ts';
 import type { Asked } from '../../grading/judge/api.ts';
+import { baselinesOf } from '../../grading/work/history.ts';
+import { areSameFiles } from '../../grading/work/lab.ts';
 import { withWarnings } from '../../views/reports/diagnostics.ts';
 import { renderJson } from '../../views/reports/json.ts';
 import { plural } from '../../views/reports/style.ts';
@@ -31,7 +34,6 @@ import {
 } from './lab-data.ts';
 import { backedUpNotice, carryOverLabel, labName, restoredNotice } from './notices.ts';
 import { isStep, type Passed, Records, type SavedResults, summarise } from './records.ts';
-import { areSameFiles } from './schemas.ts';
 import { SHARE_FORMAT, type Share, shareInFile } from './share.ts';
 import { offerShare } from './share-dialog.browser.ts';
 import { announceShare, followPastedLinks, goToShare, isShared, keepShareInAddress } from './shared-page.browser.ts';
@@ -76,7 +78,7 @@ const page = new LabPage(data, {
     const files = request.show === undefined ? work.files : (results ?? work).files;
     if (page.panes.isVisible('playground')) updatePlayground();
     const judged = await judge(files, askedOf(request), signal, onProgress);
-    return { kind: 'graded', ...judged, files };
+    return outcomeOf({ ...judged, files });
   },
   diagnose: diagnoseProgram,
   reveal: (place) => code.reveal(place),
@@ -157,6 +159,11 @@ async function judge(files: Files, asked: Asked, signal: AbortSignal, onProgress
   }
 }
 
+function outcomeOf({ report, engineNotes, files }: Pick<SavedResults, 'report' | 'engineNotes' | 'files'>) {
+  const baselines = baselinesOf(records.history, { report, files, skeleton: work.skeleton }, work.start);
+  return { kind: 'graded', report, engineNotes, files, baselines } as const;
+}
+
 function updatePlayground(): void {
   const { files } = work;
   if (files === playgroundFiles) return;
@@ -210,7 +217,7 @@ function resume(): void {
   page.openLesson(data.lesson, progress, position?.step ?? progress.next);
   if (results !== undefined) {
     page.reportView.waitForReader();
-    page.restore({ kind: 'graded', ...results }, results.request, results.tests !== tests);
+    page.restore(outcomeOf(results), results.request, results.tests !== tests);
     if (!areSameFiles(results.files, work.files)) page.markStale();
   }
   if (position === undefined || position.step !== step) return;

@@ -81,6 +81,25 @@ test('every grading is kept, but a narrow one replaces neither the ticks nor the
   expect(keptAfter('lucky', { seed: 1 }, ['A1'])).toEqual(kept);
 });
 
+test('the history outlasts a reload, ignores the older files of another tab, and gives way to code', async () => {
+  const lab = '00-warm-up';
+  const program = readProgram(lab, { kind: 'after-step', id: 'A1' });
+  const outcome = await gradeLocally({ lab, program, quick: true, failFast: true });
+  if (outcome.kind !== 'graded') throw new Error(outcome.kind);
+  const area = Object.assign(new FakeArea(), { quota: 100_000 });
+  const reloaded = () => new Records(storeOf(area), '/', lab);
+  const keep = (text: string, request: SavedResults['request']) => {
+    const results = { report: outcome.report, engineNotes: [], files: { 'a.ts': text }, request, tests: 't' };
+    reloaded().keep(results, { done: [] }, summarise({ done: [] }, [], [], 0), {});
+  };
+  keep('good', {});
+  keep('older', { show: 'hello' });
+  expect(reloaded().history.passes).toContainEqual({ id: 'A1', kind: 'last', files: { 'a.ts': 'good' } });
+  const store = storeOf(area);
+  for (let size = 90_000; store.lifetimeOf('code') === 'browser'; size += 50) store.set('code', 'x'.repeat(size));
+  expect(reloaded().history.passes).toEqual([]);
+});
+
 test('a lab is finished when its required parts are, and not merely their steps', () => {
   const after = (...done: string[]) => summarise({ done }, ['A1', 'A2', 'B1'], ['A'], 0);
   expect(after('A1', 'A2', 'B1', 'B')).toMatchObject({ done: 2, of: 2, isFinished: false });

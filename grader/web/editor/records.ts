@@ -1,7 +1,9 @@
-/** What the browser keeps about a lab besides its files: ticks, results, the position and the version that passed. */
+/** What the browser keeps about a lab besides its files: ticks, results, the position and the versions that passed. */
 import { type Static, Type } from '@sinclair/typebox';
 import { partOfStep } from '../../grading/course/lesson-steps.ts';
 import type { GradeReport } from '../../grading/judge/report.ts';
+import { type History, historyAfter } from '../../grading/work/history.ts';
+import { historyIn, StoredHistory, storedHistory } from '../../grading/work/stored-history.ts';
 import { headlineOf } from '../../views/reports/headline.ts';
 import type { Files } from '../lab/page-data.ts';
 import { type LessonProgress, progressAfter } from '../lab/progress.ts';
@@ -82,7 +84,17 @@ export class Records {
     this.store.cache(`${this.key} position`, JSON.stringify(position));
   }
 
-  /** The last version that passed. */
+  /** Only cached, so that it never takes room from the code. */
+  get history(): History {
+    const unpacked = unpack(this.store.cached(`${this.key} history`) ?? '', RESULTS_MAX);
+    return historyIn(unpacked.kind === 'text' ? parseAs(StoredHistory, unpacked.text) : undefined);
+  }
+
+  set history(history: History) {
+    this.store.cache(`${this.key} history`, pack(JSON.stringify(storedHistory(history))));
+  }
+
+  /** The last version that passed. Unlike the history, it outlasts a reset and full storage, and is backed up. */
   get passed(): Passed | undefined {
     return parseAs(Passed, this.store.get(`${this.key} passed`));
   }
@@ -98,6 +110,8 @@ export class Records {
       this.offerPassed({ files, skeleton, done, tests, at: summary.at }, hasFailure(report));
     }
     this.results = results;
+    // To show a run, the page grades the files of its last report again, however old they are.
+    if (request.show === undefined) this.history = historyAfter(this.history, { report, files, skeleton });
   }
 
   /**

@@ -18,9 +18,6 @@ export function parseAs<Schema extends TSchema>(schema: Schema, json = 'null'): 
 /** `Type.Record` would skip the keys that contain a line break. */
 export const Texts = Type.Unsafe<Files>(Type.Object({}, { additionalProperties: Type.String() }));
 
-export const areSameFiles = (a: Files, b: Files): boolean =>
-  Object.keys({ ...a, ...b }).every((name) => a[name] === b[name]);
-
 /** Of a lab, part, step, test or rule. It is safe in a URL, and cannot smuggle a sentence into one of ours. */
 export const Id = Type.String({ pattern: '^\\w[\\w.-]{0,99}$' });
 export const Name = Type.String({ maxLength: 300 });

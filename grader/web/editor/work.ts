@@ -9,7 +9,7 @@
 import { type Static, Type } from '@sinclair/typebox';
 import { handInOf, programFiles } from '../../grading/loader/program-files.ts';
 import { type Carried, type Obstacle, planCarryOver } from '../../grading/work/carry-plan.ts';
-import { type LabLayout, readerOf } from '../../grading/work/lab.ts';
+import { areSameFiles, type LabLayout, readerOf } from '../../grading/work/lab.ts';
 import { type BasedFiles, mergeSkeleton } from '../../grading/work/merge.ts';
 import type { Files } from '../lab/page-data.ts';
 import {
@@ -21,7 +21,7 @@ import {
   obstacleNotice,
   RESTORE_NOTICE,
 } from './notices.ts';
-import { areSameFiles, parseAs, Texts } from './schemas.ts';
+import { parseAs, Texts } from './schemas.ts';
 import { type Lifetime, labKey, type Store } from './store.ts';
 
 /**

@@ -1,7 +1,8 @@
 /** What the local server sends to its page. */
+import type { PooledBaselines } from '../../grading/work/text-pool.ts';
 import type { PlayedRun } from '../playground/frame.ts';
 import type { PageProgram } from '../playground/inputs.ts';
-import type { Files, LabPageData, TestsDone } from './page-data.ts';
+import type { Files, LabPageData, Outcome, TestsDone } from './page-data.ts';
 
 export interface LocalData extends LabPageData {
   /** The run from a file, if the page was opened with one. */
@@ -14,6 +15,11 @@ export interface SavedProgram {
   readonly files: Files;
   readonly program: PageProgram;
 }
+
+/** The answer to a request for a grading. */
+export type ServedOutcome =
+  | (Omit<Extract<Outcome, { kind: 'graded' }>, 'baselines'> & { readonly baselines: PooledBaselines })
+  | Exclude<Outcome, { kind: 'graded' }>;
 
 export type ServerEvent =
   SavedProgram | { readonly kind: 'unreadable'; readonly text: string } | ({ readonly kind: 'progress' } & TestsDone);

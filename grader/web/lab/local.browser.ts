@@ -1,10 +1,11 @@
 /** The script of a lab's page on the student's own machine. */
 import { html, render } from 'lit-html';
+import { unpoolBaselines } from '../../grading/work/text-pool.ts';
 import { pageData } from '../page/panes.browser.ts';
 import { listing } from '../report/listing.browser.ts';
 import { LabPage, type Place } from './lab-page.browser.ts';
 import { lessonDataPath } from './lesson-data.ts';
-import type { Fragment, LocalData, ServerEvent } from './local-data.ts';
+import type { Fragment, LocalData, ServedOutcome, ServerEvent } from './local-data.ts';
 import type { Files, TestsDone } from './page-data.ts';
 
 const data = pageData<LocalData>();
@@ -28,7 +29,9 @@ const page = new LabPage(data, {
   graphOf: async (challenge) => (await fetchFromServer(`graphs/${challenge}.json.gz`)).blob(),
   async grade(request, signal, listener) {
     onProgress = listener;
-    return (await fetchFromServer('grade', { method: 'POST', body: JSON.stringify(request), signal })).json();
+    const response = await fetchFromServer('grade', { method: 'POST', body: JSON.stringify(request), signal });
+    const outcome: ServedOutcome = await response.json();
+    return outcome.kind === 'graded' ? { ...outcome, baselines: unpoolBaselines(outcome.baselines) } : outcome;
   },
   files: () => files,
   reveal: ({ file, line }) => turnTo(file, line),

@@ -4,6 +4,7 @@ import type { Manifest } from '../../grading/course/manifest.ts';
 import type { TypeProblem } from '../../grading/diagnostics/type-checker.ts';
 import type { Asked, EngineNote } from '../../grading/judge/api.ts';
 import type { GradeReport } from '../../grading/judge/report.ts';
+import type { Baselines } from '../../grading/work/history.ts';
 import type { Menu } from '../playground/lab.ts';
 
 export interface LabPageData {
@@ -47,6 +48,7 @@ export type Outcome =
       readonly typeErrors?: readonly TypeProblem[];
       /** The files that were graded. */
       readonly files: Files;
+      readonly baselines: Baselines;
     }
   /** `text` says why there is no report, and what to do. */
   | { readonly kind: 'failed'; readonly text: string };

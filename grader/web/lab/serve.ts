@@ -6,9 +6,12 @@ import type { BuildCache } from '../../grading/compiler/build-program.ts';
 import { errorMessage } from '../../grading/course/errors.ts';
 import { diagnose } from '../../grading/diagnostics/type-checker.ts';
 import type { GradeOutcome, GradeRequest } from '../../grading/judge/api.ts';
-import type { Program } from '../../grading/loader/program.ts';
+import type { GradeReport } from '../../grading/judge/report.ts';
+import { ownFilesOf, type Program } from '../../grading/loader/program.ts';
 import { courseRoot } from '../../grading/loader/root.ts';
 import { watchFiles } from '../../grading/loader/watch-files.ts';
+import type { Baselines } from '../../grading/work/history.ts';
+import { poolBaselines } from '../../grading/work/text-pool.ts';
 import { shortLab } from '../../views/reports/commands.ts';
 import { withWarnings } from '../../views/reports/diagnostics.ts';
 import { bundle } from '../page/bundle.ts';
@@ -17,9 +20,9 @@ import { contentTypeOf, EventStream, listenOnLoopback } from '../page/loopback.t
 import type { PlayedRun } from '../playground/frame.ts';
 import { graphFile, type LoadedLab, workerCode } from '../playground/load-lab.ts';
 import { pageProgram } from '../playground/page.ts';
-import type { LocalData, SavedProgram, ServerEvent } from './local-data.ts';
+import type { LocalData, SavedProgram, ServedOutcome, ServerEvent } from './local-data.ts';
 import { labPageData, labShell } from './page.ts';
-import { askedOf, type Files, type Outcome, type Request } from './page-data.ts';
+import { askedOf, type Request } from './page-data.ts';
 
 export interface Serving {
   /** "http://localhost:41234/SECRET/" */
@@ -34,6 +37,8 @@ export interface ServeOptions {
   readonly folder: string;
   /** Calls never overlap. */
   readonly grade: (request: GradeRequest) => Promise<GradeOutcome>;
+  /** Called once for each report, so it may also record what the program has passed. */
+  readonly baselines: (program: Program, report: GradeReport) => Baselines | undefined;
   /** A file of the course site, such as "labs/00-warm-up.html"; undefined if there is none. */
   readonly siteFile: (path: string) => Promise<string | Uint8Array | undefined>;
   /** The folders of that site's chapters. */
@@ -115,9 +120,6 @@ async function localPage({ lab, chapters, run }: ServeOptions): Promise<string> 
   return singleFilePage({ title, body, style, script, data, loadsFiles: true, runsPrograms: true });
 }
 
-const ownFilesOf = ({ files, given = [] }: Program): Files =>
-  Object.fromEntries([...files].filter(([name]) => !given.includes(name)));
-
 /** Grades for the open pages, one request at a time. */
 class Grader {
   /** Resolves when the requests so far have been answered. */
@@ -131,7 +133,7 @@ class Grader {
   }
 
   /** The page cancels a grading by closing its connection. */
-  async answer(request: IncomingMessage, response: ServerResponse): Promise<Outcome> {
+  async answer(request: IncomingMessage, response: ServerResponse): Promise<ServedOutcome> {
     const abort = new AbortController();
     response.on('close', () => abort.abort());
     const asked = (await json(request)) as Request; // only our page knows the address
@@ -140,7 +142,7 @@ class Grader {
     return outcome;
   }
 
-  private async outcomeOf(request: Request, signal: AbortSignal): Promise<Outcome> {
+  private async outcomeOf(request: Request, signal: AbortSignal): Promise<ServedOutcome> {
     const interrupted = { kind: 'failed', text: 'Grading was interrupted.' } as const;
     if (signal.aborted) return interrupted;
     const { id: lab } = this.options.lab.manifest;
@@ -152,8 +154,10 @@ class Grader {
       this.options.grade({ ...askedOf(request), lab, program, signal, onProgress }),
       diagnose(lab, program, courseRoot, signal),
     ]);
-    if (outcome.kind === 'interrupted') return interrupted;
+    if (outcome.kind === 'interrupted' || signal.aborted) return interrupted;
     if (outcome.kind === 'course-bug') return { kind: 'failed', text: `The course has a bug: ${outcome.text}` };
-    return { ...outcome, report: withWarnings(outcome.report, warnings), typeErrors, files: ownFilesOf(program) };
+    const report = withWarnings(outcome.report, warnings);
+    const baselines = poolBaselines(this.options.baselines(program, report));
+    return { ...outcome, report, typeErrors, files: ownFilesOf(program), baselines };
   }
 }

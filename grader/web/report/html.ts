@@ -3,7 +3,8 @@
  * shows. Without JavaScript, it shows the same text as a terminal.
  */
 import type { Counterexample, GradeReport, OpenedRun, Verdict } from '../../grading/judge/report.ts';
-import type { Program } from '../../grading/loader/program.ts';
+import { ownFilesOf, type Program } from '../../grading/loader/program.ts';
+import { poolBaselines } from '../../grading/work/text-pool.ts';
 import { escaped } from '../../views/picture/svg-text.ts';
 import { programName, shortLab } from '../../views/reports/commands.ts';
 import { causeEntries, claimEntries, readEntries } from '../../views/reports/counterexample.ts';
@@ -62,13 +63,9 @@ function withoutHugeRuns(report: GradeReport, first: string | undefined): GradeR
 
 type Source = Pick<Program, 'files' | 'given'>;
 
-/** The files that the lab gives to a program may be the solution's, and a page may be passed on. */
-const ownFiles = (program: Source | undefined) =>
-  program && Object.fromEntries([...program.files].filter(([name]) => !program.given?.includes(name)));
+const ownFiles = (program: Source | undefined) => program && ownFilesOf(program);
 
 export interface HtmlOptions extends ReportNotes {
-  /** Without it, the page cannot show the handlers. */
-  readonly program?: Source | undefined;
   /** Paragraphs of plain text, to go above the results. */
   readonly lead?: readonly string[];
   /** Where the counterexamples were saved. Default: they were not saved. */
@@ -78,15 +75,17 @@ export interface HtmlOptions extends ReportNotes {
 }
 
 export function renderHtml(report: GradeReport, options: HtmlOptions = {}): Promise<string> {
-  const { program, lead, runsFolder, show, engineNotes, typeErrors } = options;
+  const { lead, runsFolder, show, engineNotes, typeErrors, files, baselines } = options;
+  const notes = { engineNotes, typeErrors, files };
   const title = `Lab ${shortLab(report.lab.id)} · ${report.lab.title} · ${programName(report.program)}`;
   const saving = runsFolder === undefined ? { saved: false } : { runsFolder };
-  const text = renderText(report, { ...plainPage, ...saving, show, engineNotes, typeErrors, verbose: true });
+  const text = renderText(report, { ...plainPage, ...saving, ...notes, baselines, show, verbose: true });
   const topics = topicsOf(report, show);
   const chosen = topics.find((it) => it.id === show && failureOf(it) !== undefined)?.id;
   const smaller = runsFolder === undefined ? report : withoutHugeRuns(report, chosen ?? topics[0]?.id);
-  const data = { report: smaller, engineNotes, typeErrors, runsFolder, files: ownFiles(program) };
-  return reportPage(sanitised(title, true), text, { kind: 'report', shown: data, chosen }, lead);
+  const shown = { ...notes, report: smaller, runsFolder };
+  const data = { kind: 'report', shown, baselines: poolBaselines(baselines), chosen } as const;
+  return reportPage(sanitised(title, true), text, data, lead);
 }
 
 /** The context of a run, such as the header of its transcript. */

@@ -1,5 +1,6 @@
 /** The script of a self-contained report, and of the page of a single run (`html.ts`). */
 import { nothing } from 'lit-html';
+import { unpoolBaselines } from '../../grading/work/text-pool.ts';
 import { Panes, pageData } from '../page/panes.browser.ts';
 import type { ReportPageData } from './page-data.ts';
 import { ReportView } from './report-view.browser.ts';
@@ -14,7 +15,7 @@ const host = { revealRun: () => panes.show('run') };
 
 if (data.kind === 'report') {
   const view = new ReportView(results, panes.element('run'), host);
-  view.show(data.shown);
+  view.show({ ...data.shown, baselines: unpoolBaselines(data.baselines) });
   if (data.chosen !== undefined) view.choose(data.chosen);
 } else {
   const context = { host, files: data.files, folder: '' };

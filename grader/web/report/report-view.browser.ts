@@ -86,8 +86,8 @@ export class ReportView {
       this.cards = [];
       this.run = undefined;
       // A worker's message can hold more than JSON can, such as something that lit-html would take for a template.
-      const { files, ...data }: ShownReport = JSON.parse(JSON.stringify(given));
-      this.shown = { ...sanitised(data, true), files };
+      const { files, ...data }: ShownReport = JSON.parse(JSON.stringify({ ...given, baselines: undefined }));
+      this.shown = { ...sanitised(data, true), files, baselines: given.baselines };
       const { report } = this.shown;
       const isAwaited = this.opening !== undefined && this.opening === openedTest(report);
       if (given.report.tests !== this.grading) this.follow(report, before, isAwaited);

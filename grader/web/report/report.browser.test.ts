@@ -14,6 +14,7 @@ import { halfWay, skeleton } from '#dev/sample-endings';
 import { sampleReport, withDeductions } from '#dev/sample-reports';
 import type { Counterexample, GradeReport, OpenedRun, TestResult } from '../../grading/judge/report.ts';
 import { leftOut } from '../../grading/judge/verdict.ts';
+import { ownFilesOf } from '../../grading/loader/program.ts';
 import { renderHtml, renderOpenedRunPage } from './html.ts';
 import type { ShownReport } from './report-host.ts';
 
@@ -94,7 +95,7 @@ function tracedReport(): GradeReport {
 }
 
 test('a report is one file, opens at the contradiction, and works by keyboard', async () => {
-  const page = await visit(await renderHtml(tracedReport(), { program: { files: new Map(Object.entries(files)) } }));
+  const page = await visit(await renderHtml(tracedReport(), { files }));
   expect(await page.locator('.report-view').textContent()).toMatch(/p2 was granted.*granting.*npx lockstep grade/s);
   expect(await chosenEvent(page)).toContain('#5 ');
   expect(await page.locator('.account').textContent()).toMatch(/holds false → true.*prints granting.*Fields of p2/s);
@@ -127,7 +128,7 @@ test('a report is one file, opens at the contradiction, and works by keyboard', 
 async function visitVariant(lab: string, id: string, test: string): Promise<Page> {
   const { programOf, reportOf } = gradingOf(lab);
   const program = programOf({ kind: 'variant', id }, {});
-  return visit(await renderHtml(await reportOf({ program, test, quick: true }), { program }));
+  return visit(await renderHtml(await reportOf({ program, test, quick: true }), { files: ownFilesOf(program) }));
 }
 
 /** Steps back to the latest event whose account matches. */

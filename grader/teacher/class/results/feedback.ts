@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Manifest } from '../../../grading/course/manifest.ts';
 import type { GradeReport } from '../../../grading/judge/report.ts';
 import { listFolder } from '../../../grading/loader/clutter.ts';
-import type { Program } from '../../../grading/loader/program.ts';
+import { ownFilesOf, type Program } from '../../../grading/loader/program.ts';
 import { type Content, type Files, underFolder } from '../../../student/hand-in/files.ts';
 import { escaped } from '../../../views/picture/svg-text.ts';
 import { shortLab } from '../../../views/reports/commands.ts';
@@ -91,8 +91,9 @@ export async function feedbackOf(
         'With --live, the replay uses your current program.',
     );
   const replaying = ' feedback.txt explains how to replay the counterexamples with your own program.';
+  const files = program && ownFilesOf(program);
   const page = await renderHtml(report, {
-    program,
+    files,
     runsFolder: RUNS,
     lead: [
       `${title}.${transcripts.length === 0 ? '' : replaying}`,
@@ -101,7 +102,7 @@ export async function feedbackOf(
     ],
   });
   const lead = asPlainText([`${title}.`, ...grade, ...remarks]);
-  const text = renderText(report, { ...plainPage, runsFolder: RUNS, linesAdded: lead.split('\n').length });
+  const text = renderText(report, { ...plainPage, files, runsFolder: RUNS, linesAdded: lead.split('\n').length });
   return new Map<string, Content>([
     ['feedback.txt', lead + text],
     ['feedback.html', page],
