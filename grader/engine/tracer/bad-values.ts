@@ -1,6 +1,6 @@
 /** Finds the values that JavaScript makes where Python would raise an exception, and follows them to where they arose. */
 import type { DependenceGraph } from './dependence-graph.ts';
-import { type Evaluation, evaluationsIn } from './evaluation.ts';
+import { type Evaluation, evaluationsIn, isObject } from './evaluation.ts';
 
 /** One mistake tends to repeat, so the first few evaluations of each site are enough. */
 const PER_SITE_MAX = 20;
@@ -8,12 +8,13 @@ const PER_SITE_MAX = 20;
 const isSpoiltString = (value: unknown): boolean =>
   typeof value === 'string' && value.length < 1000 && /undefined|NaN|\[object /.test(value);
 
-const isBad = ({ value, site, isFinished }: Evaluation): boolean =>
-  isFinished &&
-  site.form.kind !== 'literal' &&
-  (Number.isNaN(value) || isSpoiltString(value) || (value === undefined && site.needsValue === true));
+function isBad({ value, site: { form, needs }, isFinished }: Evaluation): boolean {
+  if (!isFinished || form.kind === 'literal') return false;
+  if (value === undefined) return needs !== undefined;
+  return isObject(value) ? needs === 'primitive' : Number.isNaN(value) || isSpoiltString(value);
+}
 
-/** Every NaN, every `undefined` that is used as a value, and every string that was built from one. */
+/** Every NaN, `undefined` that is used as a value, object that is used as a number, and string built from these. */
 export function badValuesIn({ statements }: DependenceGraph): Evaluation[] {
   const counts = new Map<Evaluation['site'], number>();
   return [...statements.values()]
@@ -26,6 +27,7 @@ export function badValuesIn({ statements }: DependenceGraph): Evaluation[] {
 
 /** Where the value first appears and, if it was computed from an `undefined`, where that does. */
 export function originsOf(bad: Evaluation): Evaluation[] {
+  if (isObject(bad.value)) return [bad];
   const isSame = ({ value, isFinished, site }: Evaluation) =>
     isFinished && Object.is(value, bad.value) && (value !== undefined || site.use.kind !== 'key');
   let origin = bad;

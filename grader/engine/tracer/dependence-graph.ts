@@ -79,6 +79,7 @@ export class DependenceGraph implements SiteListener {
   private open: Evaluation[] = [];
   private handler: Handler | undefined;
   private node!: NodeRecord; // set with `handler`
+  /** Of the message, or of the timer's name. */
   private message: Origin | undefined;
   private frame: Frame | undefined;
   private workMax = 0;
@@ -94,7 +95,7 @@ export class DependenceGraph implements SiteListener {
     const send = sent === undefined ? undefined : this.effects.get(sent);
     const trigger = timer === undefined ? send?.by : this.node.timers.get(timer);
     this.handler = { event, node, trigger, isStatus };
-    this.message = send?.origin;
+    this.message = timer === undefined ? send?.origin : { by: trigger && argumentsOf(trigger)[0] };
     this.open = [];
     this.frame = undefined;
     this.workMax = this.work + HANDLER_WORK_MAX;
@@ -159,7 +160,7 @@ export class DependenceGraph implements SiteListener {
     const isCallback = call !== undefined && given.length === 0 && call.site.form.kind === 'call';
     for (const [place, bindings] of form.parameters.entries()) {
       const by = isCallback ? operandOf(call, 'object') : given[place];
-      // Only a message is an object, and a host may pass it on in any position.
+      // A host may pass the message on in any position.
       if (call === undefined) this.bind(bindings, this.message ?? { by: undefined }, undefined);
       else this.bind(bindings, { by }, isCallback ? undefined : by?.value);
     }
@@ -215,7 +216,15 @@ export class DependenceGraph implements SiteListener {
 
   private newFrame(fn: number, call: Evaluation | undefined, variables = new Map<number, Origin>()): Frame {
     const handler = this.handler as Handler; // only called while recording
-    const frame = { fn, handler, call, variables, conditions: new Map(), depth: this.open.length };
+    const frame = {
+      fn,
+      start: this.sites[fn],
+      handler,
+      call,
+      variables,
+      conditions: new Map(),
+      depth: this.open.length,
+    };
     this.node.frames.set(fn, frame);
     return frame;
   }

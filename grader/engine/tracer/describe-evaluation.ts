@@ -19,7 +19,13 @@ export function describeLine(focus: Evaluation): string {
   if (focus.parent?.isFinished === false && focus.parent.returns !== undefined) return describeLine(focus.parent);
   let whole = focus;
   while (whole.parent?.isFinished && isSameLine(whole.parent.site, focus.site)) whole = whole.parent;
-  const text = withOperands(headOf(whole), whole, focus);
+  const { start, call } = whole.frame;
+  const isInline = start !== undefined && whole.site.use.kind === 'return' && isSameLine(start, whole.site);
+  // As in `votes.filter((it) => it.granted)`. Its result is not that of the line.
+  if (isInline && call !== undefined && isSameLine(call.site, whole.site) && call.frame.fn !== whole.frame.fn)
+    return describeLine(call);
+  const head = headOf(whole);
+  const text = withOperands(isInline ? `the function ${head}` : head, whole, focus);
   const { guard } = whole;
   // As in `if (isOld) return;`. A loop's condition says little about its body.
   const isGuarded =
@@ -96,7 +102,9 @@ function headOf(it: Evaluation): string {
       return `throws ${value}`;
     case 'return':
       if (use.isBare) return 'returns';
-      if (it.value === undefined && form.kind === 'call') return actionOf(it);
+      // As in `return this.send(…)`, which is only short for two statements.
+      if (it.value === undefined && form.kind === 'call' && operandOf(it, 'object')?.site.form.kind === 'this')
+        return actionOf(it);
       return `returns ${value}`;
     case 'statement':
       return actionOf(it);
@@ -128,10 +136,16 @@ function withOperands(head: string, whole: Evaluation, focus = whole): string {
   const reads = [...(focus === whole ? [] : readsIn(focus)), ...(isField ? [] : ofWhole)];
   if (isRead(whole) && whole.isFinished && isBad(whole.value) && (use.kind === 'declaration' || form.kind !== 'call'))
     reads.unshift(whole);
-  const isTarget = (it: Evaluation) => form.kind === (it.site.form.kind === 'variable' ? 'assign-variables' : 'assign-member') && nameOf(it) === nameOf(whole);
+  const isTarget = (it: Evaluation) =>
+    form.kind === (it.site.form.kind === 'variable' ? 'assign-variables' : 'assign-member') &&
+    nameOf(it) === nameOf(whole);
   // The head has the values of its keys and of its short arguments.
   const isInHead = (it: Evaluation) =>
-    it.parent === whole && it.site.form.kind === 'variable' && head.includes(nameOf(whole)) && ['key', 'argument'].includes(it.site.use.kind) && nameOf(whole).includes(textOf(it));
+    it.parent === whole &&
+    it.site.form.kind === 'variable' &&
+    head.includes(nameOf(whole)) &&
+    ['key', 'argument'].includes(it.site.use.kind) &&
+    nameOf(whole).includes(textOf(it));
   const texts = reads
     .filter((it) => isBad(it.value) || !isInHead(it))
     .toSorted((a, b) => Number(isBad(b.value)) - Number(isBad(a.value)))

@@ -36,6 +36,8 @@ export interface Evaluation {
 export interface Frame {
   /** The number of the function's site. */
   readonly fn: number;
+  /** Where that function begins. */
+  readonly start: SourceLine | undefined;
   readonly handler: Handler;
   /** The evaluation that called it. Undefined if the simulator or a host did. */
   readonly call: Evaluation | undefined;

@@ -101,8 +101,8 @@ export interface Site extends SourceLine {
   readonly parent?: number;
   /** For a site without a parent: the last condition in its function that decides whether it runs. */
   readonly guard?: number;
-  /** Set if `undefined` makes no sense here, as in a sum. */
-  readonly needsValue?: boolean;
+  /** `value`: `undefined` makes no sense here. `primitive`: nor does an object, as in a sum. */
+  readonly needs?: 'value' | 'primitive';
 }
 
 /** The built-in methods that change only the collection that they are called on. */

@@ -44,12 +44,13 @@ const lengths = {
   alias: 0.5,
   /** From a read of a whole object to a recent change of it. */
   write: 1,
-  /** From a statement to the condition, the call or the message that let it run. */
+  /** From a statement to the condition that let it run, or else to the call or the message. */
   control: 1.5,
+  call: 1.5,
   /** From a condition to the one before it, as in a series of early returns. */
   condition: 0.75,
   /** From an exception to the call that it interrupted. */
-  call: 0.5,
+  stack: 0.5,
   /** From a read to a branch that skipped a write to it. */
   skipped: 1.5,
   /** From an effect to its fields. */
@@ -62,13 +63,13 @@ const lengths = {
 const inHandler = { action: 0.5, branch: 0.5, other: 2 };
 
 /** What is added to the distance of a line that seldom explains anything. The search passes through it for free. */
-const penalties = { copy: 1.5, dispatch: 3, status: 1.5, call: 1.5, initial: 1 };
+const penalties = { copy: 1.5, dispatch: 3, status: 1.5, call: 1.5, initial: 1, constant: 1.5, sameStatement: 2 };
 
 /** The distance of a NaN or a misused `undefined` that the search does not reach, and what its origin gains. */
 const UNRELATED_BAD = 5;
 const ORIGIN_BONUS = 2.5;
 const DISTANCE_MAX = 12;
-const LINES_MAX = 60;
+const LINES_MAX = 120;
 /** How many evaluations the search may visit. */
 const VISITS_MAX = 20_000;
 /** Every length is a multiple of this, so the search can keep one list for each distance. */
@@ -163,7 +164,7 @@ class Search {
       if (known === undefined) lines.set(key, it);
       else if (it.evaluation === this.thrown) lines.set(key, { ...it, distance: known.distance });
     }
-    return [...lines.values()].map(({ evaluation, distance, role }) => [
+    return spreadOut([...lines.values()]).map(({ evaluation, distance, role }) => [
       evaluation.frame.handler.event,
       { ...lineOf(evaluation), text: this.textOf(evaluation), distance, ...(role && { role }) },
     ]);
@@ -232,14 +233,26 @@ class Search {
     for (const result of it.returns ?? []) followValue(result);
     for (const write of it.writes ?? []) follow(write, lengths.write);
     const { call, handler } = it.frame;
-    follow(it.guard ?? call ?? handler.trigger, it.guard !== undefined && it.site.use.kind === 'condition' ? lengths.condition : lengths.control);
+    follow(it.guard ?? call ?? handler.trigger, controlLength(it));
     // The stack of an exception.
-    if (!it.isFinished) follow(call, lengths.call);
+    if (!it.isFinished) follow(call, lengths.stack);
     for (const { branch, words } of this.skipped.writesBefore(it)) {
       if (!this.skips.has(branch) && !this.distances.has(branch)) this.skips.set(branch, words);
       follow(branch, lengths.skipped);
     }
   }
+}
+
+/** A message that is written on ten lines must not fill the list. `nearestFirst` has one candidate for each line. */
+function spreadOut(nearestFirst: readonly Candidate[]): Candidate[] {
+  const counts = new Map<Evaluation['site'], number>();
+  const spread = nearestFirst.map((it) => {
+    const statement = rootOf(it.evaluation).site;
+    const count = counts.get(statement) ?? 0;
+    counts.set(statement, count + 1);
+    return it.role === undefined && count > 0 ? { ...it, distance: it.distance + penalties.sameStatement } : it;
+  });
+  return spread.sort((a, b) => a.distance - b.distance);
 }
 
 const isInside = (part: Evaluation | undefined, whole: Evaluation): boolean =>
@@ -260,6 +273,13 @@ const originsIn = ({ by, parts }: Origin): Evaluation[] => [
   ...(by === undefined ? [] : [by]),
   ...[...(parts?.values() ?? [])].flatMap(originsIn),
 ];
+
+function controlLength({ guard, site: { form, use } }: Evaluation): number {
+  if (guard === undefined) return lengths.call;
+  if (use.kind === 'condition') return lengths.condition;
+  // It is the condition that has chosen a constant, as in `if (isOld) return false`.
+  return form.kind === 'literal' && use.kind === 'return' ? lengths.copy : lengths.control;
+}
 
 function operandLength(it: Evaluation, operand: Evaluation): number {
   const { form } = it.site;
@@ -298,6 +318,7 @@ function penaltyOf(it: Evaluation): number {
   const { use } = root.site;
   if (root.frame.handler.isStatus) return penalties.status;
   if (use.kind === 'switch' || (use.kind === 'condition' && isDispatch(root))) return penalties.dispatch;
+  if (use.kind === 'return' && root.site.form.kind === 'literal' && root.guard !== undefined) return penalties.constant;
   if (use.kind === 'field') return penalties.initial;
   if (root.returns !== undefined && use.kind !== 'condition' && use.kind !== 'declaration') return penalties.call;
   return isCopy(root) ? penalties.copy : 0;

@@ -39,12 +39,17 @@ interface Context {
   readonly owner: number;
   readonly parent?: number | undefined;
   readonly guard?: number | undefined;
+  /** Set inside a link of an optional chain. It has no site, so its parts are mere operands of the whole chain. */
+  readonly isInLink?: boolean;
   /** The statements that a jump from here would skip. */
   readonly rest: readonly AnyNode[];
 }
 
 const outside: Context = { owner: OUTSIDE, rest: [] };
 const operand: Use = { kind: 'operand' };
+
+const useIn = ({ isInLink }: Context, kind: 'object' | 'key' | 'argument' | 'element' | 'spread'): Use =>
+  isInLink ? operand : { kind };
 
 class SiteFinder {
   private readonly source: SourceFile;
@@ -177,7 +182,7 @@ class SiteFinder {
   }
 
   /** Returns the number of its site. An operand gets one only if it reads, calls, builds or assigns something. */
-  private expression(given: AnyNode, context: Context, use: Use, needsValue = false): number | undefined {
+  private expression(given: AnyNode, context: Context, use: Use, needs?: Site['needs']): number | undefined {
     const whole = unparenthesised(given);
     if (this.printing.has(given) || this.printing.has(whole)) return undefined;
     if (isFunction(whole) || whole.type === 'ClassExpression') {
@@ -191,7 +196,7 @@ class SiteFinder {
       this.operands(node, context);
       return undefined;
     }
-    const site = this.add(whole, context, form, use, needsValue);
+    const site = this.add(whole, context, form, use, needs);
     this.sites.values.set(whole, site);
     this.operands(node, { owner: context.owner, parent: site, rest: [] });
     return site;
@@ -273,8 +278,7 @@ class SiteFinder {
         return this.access(node.argument, context);
       case 'AssignmentExpression': {
         this.access(node.left, context);
-        const isStored = unparenthesised(node.left).type === 'MemberExpression';
-        this.expression(node.right, context, operand, isStored || node.operator !== '=');
+        this.expression(node.right, context, operand, needsOf(node.right, node));
         return;
       }
       case 'ObjectExpression':
@@ -287,7 +291,7 @@ class SiteFinder {
         return;
       default:
         if (node.type === 'UnaryExpression' && node.operator === 'delete') return this.access(node.argument, context);
-        for (const child of childrenOf(node)) this.expression(child, context, operand, needsValue(child, node));
+        for (const child of childrenOf(node)) this.expression(child, context, operand, needsOf(child, node));
     }
   }
 
@@ -296,13 +300,14 @@ class SiteFinder {
     const node = withoutChain(given);
     if (node.type === 'Identifier' || node.type.endsWith('Pattern')) return;
     if (node.type !== 'MemberExpression') {
-      if (mayShortCircuit(node)) this.operands(node, context);
+      if (mayShortCircuit(node)) this.operands(node, { ...context, isInLink: true });
       else this.expression(node, context, operand);
       return;
     }
-    if (this.hasSite(node)) this.expression(node.object, context, { kind: 'object' }, !node.optional);
-    else this.operands(node.object, context);
-    if (node.computed) this.expression(node.property, context, { kind: 'key' }, true);
+    if (this.hasSite(node))
+      this.expression(node.object, context, useIn(context, 'object'), node.optional ? undefined : 'value');
+    else this.operands(node.object, { ...context, isInLink: true });
+    if (node.computed) this.expression(node.property, context, useIn(context, 'key'), 'value');
   }
 
   private call(node: CallExpression | NewExpression, context: Context): void {
@@ -311,15 +316,15 @@ class SiteFinder {
   }
 
   private listed(node: AnyNode, context: Context, kind: 'argument' | 'element'): void {
-    if (node.type === 'SpreadElement') this.expression(node.argument, context, { kind: 'spread' }, true);
-    else this.expression(node, context, { kind });
+    if (node.type === 'SpreadElement') this.expression(node.argument, context, useIn(context, 'spread'), 'value');
+    else this.expression(node, context, useIn(context, kind));
   }
 
   private property(node: Property, context: Context): void {
     const name = keyName(node);
     // `{ __proto__ }` and `{ __proto__: __proto__ }` mean different things.
     if (node.shorthand && name === '__proto__') return;
-    if (name === undefined) this.expression(node.key, context, operand, true);
+    if (name === undefined) this.expression(node.key, context, operand, 'value');
     this.expression(node.value, context, name === undefined ? operand : { kind: 'property', name });
   }
 
@@ -358,7 +363,7 @@ class SiteFinder {
     }
   }
 
-  private add(node: AnyNode, { owner, parent, guard }: Context, form: Form, use: Use, needsValue = false): number {
+  private add(node: AnyNode, { owner, parent, guard }: Context, form: Form, use: Use, needs?: Site['needs']): number {
     const { list } = this.sites;
     list.push({
       file: this.source.name,
@@ -368,7 +373,7 @@ class SiteFinder {
       owner,
       ...(parent !== undefined && { parent }),
       ...(guard !== undefined && { guard }),
-      ...(needsValue && { needsValue }),
+      ...(needs && { needs }),
     });
     return list.length - 1;
   }
@@ -379,17 +384,19 @@ function withoutChain(given: AnyNode): AnyNode {
   return node.type === 'ChainExpression' ? node.expression : node;
 }
 
-/** Whether `undefined` makes no sense as this operand of `node`. */
-function needsValue(operand: AnyNode, node: AnyNode): boolean {
-  if (node.type === 'TemplateLiteral') return true;
-  if (node.type === 'UnaryExpression') return node.operator === '-';
-  if (node.type !== 'BinaryExpression') return false;
-  if (!/^[=!]==?$/.test(node.operator)) return true;
-  // A lookup may well find nothing, but a field that is compared with a value should exist.
-  const other = operand === node.left ? node.right : node.left;
-  const isNothing =
-    other.type === 'Literal'
-      ? other.value === null
-      : other.type === 'UnaryExpression' || (other.type === 'Identifier' && other.name === 'undefined');
-  return operand.type === 'MemberExpression' && !operand.computed && !isNothing;
+/** See `Site.needs`. `part`: an operand of `node`. */
+function needsOf(part: AnyNode, node: AnyNode): Site['needs'] {
+  if (node.type === 'TemplateLiteral') return 'value';
+  if (node.type === 'UnaryExpression') return node.operator === '-' ? 'primitive' : undefined;
+  if (node.type !== 'BinaryExpression' && node.type !== 'AssignmentExpression') return undefined;
+  if (/^([-+*/%]=?|[<>]=?)$/.test(node.operator)) return 'primitive';
+  // A lookup may well find nothing, but a field that is stored or compared with a value should exist.
+  if (part.type !== 'MemberExpression' || part.computed) return undefined;
+  if (node.operator === '=') return node.left.type === 'MemberExpression' ? 'value' : undefined;
+  const other = part === node.left ? node.right : node.left;
+  return /^[=!]==?$/.test(node.operator) && !isNothing(other) ? 'value' : undefined;
 }
+
+/** esbuild writes `undefined` as `void 0`. */
+const isNothing = (node: AnyNode): boolean =>
+  (node.type === 'Literal' && node.value === null) || (node.type === 'UnaryExpression' && node.operator === 'void');

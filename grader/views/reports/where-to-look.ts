@@ -18,6 +18,8 @@ export const LINES_MAX = 8;
 export interface Versions {
   readonly files?: Texts | undefined;
   readonly baselines?: readonly Baseline[] | undefined;
+  /** The lines of the program that have a warning. */
+  readonly warnings?: readonly SourceLine[] | undefined;
 }
 
 export interface WhereToLook {
@@ -43,6 +45,10 @@ const weights = {
   /** What the origin of a NaN or an `undefined` gains, and the line that throws. */
   origin: 3,
   thrown: 5,
+  /** What the nearest line of the slice gains, so that a large edit cannot push it out. */
+  nearest: 2,
+  /** What a line with a warning gains. */
+  warning: 4,
   /** The distance of an edited function that nothing calls. */
   uncalled: -6,
 };
@@ -54,10 +60,20 @@ interface Candidate extends ShownLine {
 const keyOf = ({ file, line }: SourceLine): string => `${file}:${line}`;
 
 /** `step`: the one that fails, if any does. */
-export function whereToLook(run: Counterexample, { files, baselines = [] }: Versions = {}, step?: string): WhereToLook {
+export function whereToLook(
+  run: Counterexample,
+  { files, baselines = [], warnings = [] }: Versions = {},
+  step?: string,
+): WhereToLook {
   const { baseline, edits } = editsOf(files, baselines);
   const isRegression = baseline?.passed !== undefined && baseline.passed === step;
   const candidates = executedLines(run);
+  const gain = (line: SourceLine | undefined, amount: number) => {
+    const found = line && candidates.get(keyOf(line));
+    if (found) candidates.set(keyOf(found), { ...found, score: found.score - amount });
+  };
+  gain([...candidates.values()].sort((a, b) => a.score - b.score)[0], weights.nearest);
+  for (const line of warnings) gain(line, weights.warning);
   const functions = (unreachedIn(run)?.functions ?? []).filter(({ file, from, to }) =>
     edits.some((it) => it.file === file && from <= it.line && it.line <= to && !it.isNeighbour),
   );
@@ -70,9 +86,9 @@ export function whereToLook(run: Counterexample, { files, baselines = [] }: Vers
     if (known === undefined && !isRegression && (hasRun || isInIdle)) continue;
     const { file, line, isNeighbour, removed } = edit;
     const found = known ?? { file, line, text: hasRun ? '' : 'never ran', score: weights.notRun };
-    const gain = (isNeighbour ? weights.neighbour : weights.edited) + (isRegression ? weights.regression : 0);
+    const amount = (isNeighbour ? weights.neighbour : weights.edited) + (isRegression ? weights.regression : 0);
     const marks = { isEdited: !isNeighbour, ...(isRegression && removed.length > 0 && { removed }) };
-    candidates.set(keyOf(edit), { ...found, ...marks, score: found.score - gain });
+    candidates.set(keyOf(edit), { ...found, ...marks, score: found.score - amount });
   }
   for (const { file, from, name } of uncalled) {
     const text = `nothing calls ${shortName(name)}, so it never ran`;

@@ -39,7 +39,10 @@ export function criterionOf(run: Counterexample): SliceCriterion {
   if (subject?.kind === 'status') {
     const event = lastHandlerOf(subject.node, eventOf(subject.ref))?.n ?? 0;
     // If the rule does not name a field, it is probably one that has just changed.
-    const changed = differences(statusAfter(lastHandlerOf(subject.node, event - 1), all), statusAfter(handlerAt(event), all));
+    const changed = differences(
+      statusAfter(lastHandlerOf(subject.node, event - 1), all),
+      statusAfter(handlerAt(event), all),
+    );
     criterion.statuses.push({ event, paths: subject.path.length > 0 ? [subject.path] : changed, distance: 0 });
   } else if (subject !== undefined) startAt(subject.ref, 0, [subject.path]);
 

@@ -6,7 +6,7 @@ import { TIMER } from '../../../engine/simulator/effects.ts';
 import type { Boot, LiveProgram, SiteListener } from '../../../engine/simulator/live-backend.ts';
 import type { NodeState } from '../../../engine/simulator/node-state.ts';
 import type { Details } from '../../../engine/trace/details.ts';
-import { type HandlerEvent, type RanFunction, refOf, sentOf } from '../../../engine/trace/events.ts';
+import { eventOf, type HandlerEvent, type RanFunction, type Ref, refOf, sentOf } from '../../../engine/trace/events.ts';
 import type { Place } from '../../../engine/trace/provenance.ts';
 import { DependenceGraph } from '../../../engine/tracer/dependence-graph.ts';
 import { describeLine } from '../../../engine/tracer/describe-evaluation.ts';
@@ -31,6 +31,8 @@ export class Provenance {
   private readonly graph: DependenceGraph;
   /** The handlers that were recorded, each with the number of effects that the program asked for. */
   private readonly recorded = new Map<HandlerEvent, number>();
+  /** For the handlers of nodes that are not the student's, by event: the last send of the student's that led there. */
+  private readonly relayed = new Map<number, Ref>();
   private readonly boots = new Map<NodeId, Readonly<Boot>>();
   /** The handler that was recorded last, until its node's status is read. */
   private current: HandlerEvent | undefined;
@@ -76,10 +78,12 @@ export class Provenance {
         const isOwn = this.built.own.includes(classes[node.role]?.file ?? '');
         this.current = isOwn && handler !== undefined && this.hasRoomFor(handler.n) ? handler : undefined;
         this.graph.stop();
+        const sent = handler && this.ownSendBehind(handler);
+        if (!isOwn && handler !== undefined && sent !== undefined) this.relayed.set(handler.n, sent);
         if (this.current === undefined) return backend.handle(node, kind, subject, from);
         const { current } = this;
         const timer = kind === TIMER ? String(subject) : undefined;
-        this.graph.start(current.n, node.id, { sent: sentOf(current), timer });
+        this.graph.start(current.n, node.id, { sent, timer });
         backend.handle(node, kind, subject, from);
         this.recorded.set(current, node.run.effects.length);
         this.noticeError(node);
@@ -112,6 +116,12 @@ export class Provenance {
     const { criterion } = this.scope;
     for (const [n, line] of criterion === undefined ? [] : sliceOf(graph, criterion, thrown))
       add(n, { slice: [...(details.get(n)?.slice ?? []), line] });
+  }
+
+  /** Our nodes are not recorded, but what they send often echoes the message that they have just got. */
+  private ownSendBehind(handler: HandlerEvent): Ref | undefined {
+    const sent = sentOf(handler);
+    return sent === undefined ? undefined : (this.relayed.get(eventOf(sent)) ?? sent);
   }
 
   private hasRoomFor(event: number): boolean {
