@@ -1,16 +1,18 @@
 /** Finds what a stuck run keeps doing in vain: a message that arrives again and again, and changes nothing. */
 import type { NodeId } from '#contract';
 import { groupBy } from '../base/groups.ts';
-import type { HandlerEvent, TraceEvent } from './events.ts';
+import { effectOf, eventOf, type HandlerEvent, type Ref, type TraceEvent } from './events.ts';
 import { typeOf } from './short.ts';
 
 /** Two arrivals may be a duplicate. */
 const REPEATS_MIN = 3;
 
-/** What a run waits for: the nodes that are stuck, or none if any could act, and the event at which that began. */
-interface Stuck {
-  readonly nodes: readonly NodeId[];
-  readonly since: number | null;
+/** See `Counterexample`. */
+interface StuckRun {
+  readonly events: readonly TraceEvent[];
+  readonly facts: readonly { readonly ref: Ref }[];
+  readonly played?: readonly NodeId[] | undefined;
+  readonly wait?: { readonly nodes: readonly NodeId[]; readonly since: number | null } | undefined;
 }
 
 /** Replies and timers do not count, because a refusal is a reply too. Only a traced run has its `changes`. */
@@ -22,13 +24,12 @@ const hasEffect = ({ effects, status, changes = [] }: HandlerEvent): boolean =>
 /**
  * The deliveries of one type of message from one sender to a stuck node, up to the end of the run, none of which stores,
  * outputs or changes anything. A type that has never had an effect at that node is preferred, because heartbeats repeat
- * in a healthy run too. Empty if there is no such series. `played`: nodes that run none of the student's code.
+ * in a healthy run too. Empty if there is no such series.
  */
-export function ineffectiveDeliveries(
-  events: readonly TraceEvent[],
-  { nodes, since }: Stuck,
-  played: readonly NodeId[] = [],
-): HandlerEvent[] {
+export function ineffectiveDeliveries({ events, facts, wait, played = [] }: StuckRun): HandlerEvent[] {
+  // A second fact is what happened instead, or too late, so the run is not stuck for lack of an effect.
+  if (wait === undefined || facts.some(({ ref }) => effectOf(ref) > 0 && eventOf(ref) !== wait.since)) return [];
+  const { nodes, since } = wait;
   const isStuck = (node: NodeId) => !played.includes(node) && (nodes.length === 0 || nodes.includes(node));
   const handlers = events.filter((it) => it.kind === 'handler').filter(({ node }) => isStuck(node));
   const byKind = groupBy(handlers, ({ node, cause }) =>

@@ -323,6 +323,7 @@ export class DependenceGraph implements SiteListener {
 
   private read(it: Evaluation, origin: Origin | undefined): void {
     it.source = origin?.by;
+    it.copier = origin?.copier;
     this.heap.adopt(it.value, origin ?? { by: undefined });
   }
 
@@ -348,12 +349,19 @@ export class DependenceGraph implements SiteListener {
       if (use.kind !== 'spread') continue;
       next = undefined;
       if (it.site.form.kind === 'object')
-        for (const [key, origin] of this.heap.partsOf(part.value)) this.heap.initialise(it.value, key, origin);
+        for (const [key, origin] of this.heap.partsOf(part.value))
+          this.heap.initialise(it.value, key, { ...origin, copier: part });
     }
   }
 
   private callBuiltIn(it: Evaluation, receiver: Evaluation | undefined, name: string): void {
     const object = receiver?.value;
+    const { form } = it.site;
+    if (form.kind === 'call' && form.object === 'Object' && name === 'assign') {
+      const [target, ...others] = argumentsOf(it).map(({ value }) => value);
+      for (const key of others.flatMap((other) => (isObject(other) ? Object.keys(other) : [])))
+        this.heap.write(target, key, it, undefined);
+    }
     if (!isObject(object) || it.effect !== undefined) return;
     const [first, second] = argumentsOf(it).map(({ value }) => value);
     if (Array.isArray(object)) {

@@ -20,6 +20,8 @@ export interface Evaluation {
   text?: string;
   /** For a read: what put the value there. For `+=`, that is the old value. */
   source?: Evaluation | undefined;
+  /** For a read: the spread that has copied the value since. */
+  copier?: Evaluation | undefined;
   /** For an object, or a call that reads one from the storage: the last changes to it. */
   writes?: readonly Evaluation[] | undefined;
   /** What the functions that it called have returned. Absent if it called none of the program's. */
@@ -61,6 +63,8 @@ export interface Handler {
 /** Where a value comes from. */
 export interface Origin {
   readonly by: Evaluation | undefined;
+  /** The spread that last copied it into a new object. */
+  readonly copier?: Evaluation | undefined;
   /** For a copy of an object, such as a message: where its parts come from. */
   readonly parts?: ReadonlyMap<unknown, Origin> | undefined;
 }

@@ -77,7 +77,7 @@ export class Heap {
         const part = this.partOf(it, key) ?? { by: this.wholeOf(it) ?? origin.by };
         parts.set(key, copy(propertyOf(it, key), part, depth + 1));
       }
-      return { by: origin.by, parts };
+      return { ...origin, parts };
     };
     return copy(value, { by }, 0);
   }

@@ -228,6 +228,7 @@ class Search {
       follow(next, next && (isCopy(next) || next.site.use.kind === 'return') ? lengths.copy : lengths.value);
     for (const operand of it.operands) follow(operand, operandLength(it, operand));
     followValue(it.source);
+    follow(it.copier, lengths.value);
     const declaration = it.isWrite ? operandOf(it, 'object')?.source : undefined;
     if (declaration?.site.use.kind === 'declaration' && isCopy(declaration)) this.aliases.add(declaration);
     for (const result of it.returns ?? []) followValue(result);
@@ -269,8 +270,8 @@ function partAt(whole: Origin, path: Path): Origin | undefined {
   return part;
 }
 
-const originsIn = ({ by, parts }: Origin): Evaluation[] => [
-  ...(by === undefined ? [] : [by]),
+const originsIn = ({ by, copier, parts }: Origin): Evaluation[] => [
+  ...[by, copier].filter((it) => it !== undefined),
   ...[...(parts?.values() ?? [])].flatMap(originsIn),
 ];
 

@@ -4,13 +4,14 @@ import { ineffectiveDeliveries } from '../../engine/trace/ineffective.ts';
 import type { Counterexample } from '../../grading/judge/report.ts';
 
 export type CitingRun = Pick<Counterexample, 'events' | 'facts' | 'focus' | 'wait'> &
-  Partial<Pick<Counterexample, 'cause' | 'because' | 'diagnosis'>>;
+  Partial<Pick<Counterexample, 'cause' | 'because' | 'diagnosis' | 'played'>>;
 
-export function citedIn({ events, facts, focus, wait, because, diagnosis, cause }: CitingRun): number[] {
+export function citedIn(run: CitingRun): number[] {
+  const { events, facts, focus, wait, because, diagnosis, cause } = run;
   const inWords = [because, wait?.duty, wait?.instead, diagnosis, cause].flatMap((sentence) =>
     citedEvents(sentence ?? ''),
   );
-  const [repeated] = wait === undefined || wait.instead !== undefined ? [] : ineffectiveDeliveries(events, wait);
+  const [repeated] = ineffectiveDeliveries(run);
   const numbers = new Set([
     ...facts.map(({ event }) => event),
     focus,

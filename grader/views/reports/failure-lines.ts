@@ -76,10 +76,11 @@ function callerWords(place: Place | undefined): string {
 }
 
 /** For a run that is stuck although messages keep arriving. Nothing is said unless the run has every change of a field. */
-function repeatWords({ events, wait, played }: Counterexample): string | undefined {
+function repeatWords(run: Counterexample): string | undefined {
+  const { events } = run;
   const handlers = events.filter((it): it is HandlerEvent => it.kind === 'handler');
-  if (wait === undefined || wait.instead !== undefined || handlers.some(hasGap)) return undefined;
-  const series = ineffectiveDeliveries(events, wait, played);
+  if (handlers.some(hasGap)) return undefined;
+  const series = ineffectiveDeliveries(run);
   const [first] = series;
   if (first?.cause.kind !== 'deliver' || !series.every(({ ran }) => ran !== undefined)) return undefined;
   const { from, message: received } = first.cause;

@@ -12,7 +12,7 @@ import type { Counterexample } from '../report.ts';
 const distances = { effect: 1.5, handler: 2, cited: 2.5, status: 1, absentDespiteAttempt: 2, ineffective: 1 };
 
 export function criterionOf(run: Counterexample): SliceCriterion {
-  const { violation, facts, focus, wait, cause, played = [] } = run;
+  const { violation, facts, focus, cause, played = [] } = run;
   const { subject, absent } = violation ?? {};
   const all = run.events.filter((it) => it.kind === 'handler');
   const handlerAt = (event: number) => all.find(({ n }) => n === event);
@@ -70,7 +70,7 @@ export function criterionOf(run: Counterexample): SliceCriterion {
   if (last?.nodeError !== undefined && last.nodeError.at === undefined)
     criterion.statuses.push({ event: last.n, paths: [], distance: 0 });
 
-  const repeated = wait && ineffectiveDeliveries(all, wait, played).at(0);
+  const [repeated] = ineffectiveDeliveries(run);
   if (repeated && attempts.length === 0)
     criterion.handlers.push({ event: repeated.n, distance: distances.ineffective });
   if (absent === undefined) return criterion;
