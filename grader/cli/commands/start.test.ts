@@ -53,7 +53,8 @@ function course(own: string, more: Files = {}) {
   });
   const lab = async (typed: string) => loadManifest(resolveLab(typed, root), root);
   const start = async (...args: string[]) => {
-    const context = fakeContext({ course: async () => ({ ...sampleCourse, root, lab }) });
+    const labs = async () => [await lab('05')];
+    const context = fakeContext({ course: async () => ({ ...sampleCourse, root, lab, labs }) });
     const code = await main(['start', ...args], context);
     return `${code} ${context.terminal.printed.replace(/\s+(! )?/g, ' ')}`;
   };
@@ -175,6 +176,16 @@ test('without a program of one’s own it offers ours, in which the compiler the
 test('says so if the earlier program is not finished', async () => {
   expect(await course(shipped(skeletonPath(LAB, 'server.ts'))).start('06')).toContain('lab 05 still has a todo');
   expect(await course(head + begin + end).start('06')).not.toContain('still has a todo');
+});
+
+test.each([
+  ["todo('D1: ask first.');", false],
+  ["todo('Lab 05, step D1: ask first.'); // todo('A1: done.')", false],
+  ["todo('D1: ask first.'); todo('C2: compare the logs.');", true],
+  ["todo('tidy up');", true],
+])('the todos of a bonus part may stay: %s', async (todos, warns) => {
+  const said = await course(head + begin + end + todos).start('06');
+  expect(said.includes('still has a todo')).toBe(warns);
 });
 
 test('a lab that continues no other is left as it is', async () => {

@@ -5,6 +5,8 @@
  */
 import { join } from 'node:path';
 import { UsageError } from '../../grading/course/errors.ts';
+import { partOfStep, todoOwnersIn } from '../../grading/course/lesson-steps.ts';
+import type { Manifest } from '../../grading/course/manifest.ts';
 import { saveOrThrow } from '../../grading/loader/save.ts';
 import { carryOver } from '../../grading/start/carry-over.ts';
 import { lessonPath, shortLab } from '../../views/reports/commands.ts';
@@ -52,7 +54,8 @@ export async function startLab(args: StartArguments, context: Context): Promise<
   }
   if (files.length > 0) recordStart(course.root, lab, Object.fromEntries(files.map(({ name, text }) => [name, text])));
   const earlier = lab.continues?.lab ?? '';
-  if (args.from === 'own' && files.some(({ own }) => /\btodo\(/.test(own)))
+  const labs = await course.labs();
+  if (args.from === 'own' && files.some(({ own }) => hasRequiredTodo(own, earlier, labs)))
     say(
       `Your code from lab ${shortLab(earlier)} still has a todo. To start from the reference solution instead, ` +
         (isUnchanged ? '' : `run \`npx lockstep reset ${shortLab(lab.id)}\` and `) +
@@ -67,4 +70,12 @@ export async function startLab(args: StartArguments, context: Context): Promise<
   if (isExtended) step('Check', 'npx tsc');
   step('Run', `npx lockstep watch ${shortLab(lab.id)}`);
   return exit.ok;
+}
+
+/** `source`: a file of the lab with the id `owner`. The todos of a bonus part may stay, in any lab. */
+function hasRequiredTodo(source: string, owner: string, labs: readonly Manifest[]): boolean {
+  return todoOwnersIn(source).some(({ lab = shortLab(owner), step = '' }) => {
+    const parts = labs.find(({ id }) => shortLab(id) === lab)?.parts;
+    return !parts?.some(({ id, bonus }) => bonus === true && id === partOfStep(step));
+  });
 }

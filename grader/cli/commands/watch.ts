@@ -12,7 +12,7 @@ import type { View } from '../../student/watch/events.ts';
 import { splitKeys } from '../../student/watch/keys.ts';
 import { plainRenderer } from '../../student/watch/plain.ts';
 import { screen } from '../../student/watch/screen.ts';
-import { isEarly, reportOf, type WatchState } from '../../student/watch/state.ts';
+import { isEarly, scoredReportOf, type WatchState } from '../../student/watch/state.ts';
 import { type WatchOptions, watchLab as watchFolder } from '../../student/watch/watch.ts';
 import { shortLab } from '../../views/reports/commands.ts';
 import { scoreWords } from '../../views/reports/text.ts';
@@ -101,7 +101,7 @@ export async function watchLab(args: WatchArguments, context: Context): Promise<
       ...(args.plain ? ['--plain'] : []),
     ]);
   // The report vanished when the screen closed, so print the result.
-  const report = reportOf(last);
+  const report = scoredReportOf(last);
   if (isWhole && report !== undefined && !isEarly(last))
     terminal.out(`${scoreWords(report)}. For the full report: npx lockstep grade ${shortLab(last.lab.id)}\n`);
   return signal.aborted ? exit.interrupted : exit.ok;

@@ -109,10 +109,15 @@ test('a student finishes lab 00, reloading midway, and `class` gives the zip the
   await page.locator('.cm-tooltip-hover', { hasText: 'output(value: Output): void' }).waitFor();
   await page.keyboard.press('Escape');
   expect(await grade(page)).toContain('output.ticket is missing');
-  await result(page).getByText('Fix this type error first').waitFor();
+  await result(page).getByText('Type error').waitFor();
+  await typeOver(page, 'tiket', "this.output({ type: 'answered', id: message.id, ticket: message.tiket };");
+  expect(await grade(page)).toContain('cannot run yet');
+  expect(await page.locator('#pane-results .report-view').textContent()).not.toMatch(/Part [A-Z]|Next|failed|\d of \d/);
   await typeOver(page, 'tiket', "this.output({ type: 'answered', id: message.id, ticket: message.ticket });");
   expect(await grade(page)).toContain('Next: B1');
   await result(page).getByText('A1 works').waitFor();
+  await result(page).getByRole('button', { name: 'Show a run that passed' }).click();
+  await page.locator('#pane-run').getByText('answered').first().waitFor();
   await page.getByRole('tab', { name: 'Results' }).click();
   await page.getByRole('link', { name: 'Open the lesson' }).click();
   await isAt(page, 'B1');

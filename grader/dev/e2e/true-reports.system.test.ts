@@ -51,11 +51,18 @@ test('a candidate counts refusals: its requests arrive, and the code that counte
   expect(text).not.toMatch(/dropped|held back/);
   const effects = run.events.flatMap((it) => (it.kind === 'handler' ? it.effects : []));
   expect(effects).not.toContainEqual(expect.objectContaining({ fate: 'sent', copies: 0 }));
-  expect(text).toContain('the election timeout is not random');
+  expect(text).not.toContain('is not random');
   const event = run.events.find(({ n }) => n === run.focus);
   const main = event?.kind === 'handler' ? mainFunctionOf(event) : undefined;
   expect(main?.name).toBe('Server.handleVoteReply');
   expect(main?.lines).toContain(main!.from + 2);
+});
+
+test('a failure that is about a timeout says that the test has fixed it', async () => {
+  const { programOf, reportOf } = gradingOf(ELECTION);
+  const program = programOf({ kind: 'mistake', id: 'B3: Resetting the timer on every message' });
+  const { failures } = await reportOf({ program, test: 'voices-from-the-past' });
+  expect(failures[0]?.counterexample?.caveat).toContain('the election timeout is not random');
 });
 
 test('an empty log reports the current term: the cause leads, and a part with all its points is not red', async () => {

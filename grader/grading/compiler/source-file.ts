@@ -77,7 +77,7 @@ export const gaveUpOn = (file: string): Problem =>
 const tooIntricate = (file: string): ReadResult => ({ kind: 'unreadable', problems: [gaveUpOn(file)] });
 
 function syntaxProblem(file: string, text: string, message: Message): Problem {
-  const fix = 'Fix the syntax here: often a bracket, comma or quote is missing on this line or the one before.';
+  const fix = 'Look for a missing bracket, comma or quote, on this line or the one before.';
   const place = message.location;
   if (place === null) return { file, line: 0, column: 0, text: message.text, fix, source: '' };
   // esbuild counts columns in bytes of UTF-8

@@ -106,6 +106,19 @@ export function stepTodosIn(files: ReadonlyMap<string, string>): StepTodo[] {
   return todos;
 }
 
+/**
+ * For each todo in the source: its step, if it names one, and the number of the lab, if `withTodosOfLab` has added that.
+ */
+export const todoOwnersIn = (
+  source: string,
+): { readonly lab: string | undefined; readonly step: string | undefined }[] =>
+  [...source.matchAll(todoOrSkipped)]
+    .filter(([call]) => call.startsWith('todo'))
+    .map(([, , text = '']) => {
+      const [, lab, rest = text] = /^Lab (\d+), step (.*)/.exec(text) ?? [];
+      return { lab, step: stepOfTodo(rest) };
+    });
+
 /** `todo('D1: …')` → `todo('Lab 05, step D1: …')`, so that a later lab does not take it for one of its own steps. */
 export const withTodosOfLab = (number: string, source: string): string =>
   source.replace(todoOrSkipped, (call, quote: string, text = '') =>

@@ -67,7 +67,7 @@ export interface Protocol {
   readonly liberties?: readonly Liberty[];
   /**
    * A sentence for the report if the options of these nodes take away the program's randomness, as a range with only
-   * one value does. Default: they never do.
+   * one value does. Default: they never do. A failure gets it only if its words mention a timeout or randomness.
    */
   readonly fixedRandomness?: (nodes: readonly NodePlan[]) => string | undefined;
 }

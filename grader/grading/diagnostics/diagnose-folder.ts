@@ -7,6 +7,7 @@ import { join, relative } from 'node:path';
 import type { SourceFile } from 'typescript/ast';
 import { API, type Project } from 'typescript/sync';
 import { warningsIn } from './find-warnings.ts';
+import { missingTypeBehind } from './missing-types.ts';
 import { positionOf } from './syntax.ts';
 import type { Diagnostics, TypeProblem } from './type-checker.ts';
 import { type Dialect, Types } from './types.ts';
@@ -18,9 +19,13 @@ const typescript7: Dialect = {
   typeArgumentsOf: (type, checker) => (type.isTypeReference() ? checker.getTypeArguments(type) : []),
 };
 
-const typeErrorsIn = (source: SourceFile, file: string, { program }: Project): TypeProblem[] =>
+/** Without `types`, no error is traced to a missing type. */
+const typeErrorsIn = (source: SourceFile, file: string, { program }: Project, types?: Types): TypeProblem[] =>
   [...program.getSyntacticDiagnostics(source.fileName), ...program.getSemanticDiagnostics(source.fileName)].map(
-    ({ pos, text }) => ({ file, ...positionOf(source, pos), text }),
+    ({ pos, end, text }) => {
+      const missingType = types && missingTypeBehind({ text, start: pos, end }, source, types);
+      return { file, ...positionOf(source, pos), text, ...(missingType && { missingType }) };
+    },
   );
 
 /** `binary`: the compiler. `folder` has a folder for each program, and a tsconfig.json. Throws if that is invalid. */
@@ -38,15 +43,15 @@ export function diagnoseFolder(binary: string, folder: string, warns: boolean): 
       .flatMap((path) => project.program.getSourceFile(path) ?? []);
     const relativePathOf = ({ fileName }: SourceFile) => relative(folder, fileName).replaceAll('\\', '/');
     const programOf = (source: SourceFile) => relativePathOf(source).split('/')[0];
-    const warningsOf = (program: string | undefined) => {
+    const found = [...new Set(sources.map(programOf))].flatMap((program) => {
       const own = sources.filter((source) => programOf(source) === program);
-      const types = new Types(project.checker, own, typescript7);
-      return own.flatMap((source) => warningsIn(source, relativePathOf(source), types));
-    };
-    return {
-      typeErrors: sources.flatMap((source) => typeErrorsIn(source, relativePathOf(source), project)),
-      warnings: warns ? [...new Set(sources.map(programOf))].flatMap(warningsOf) : [],
-    };
+      const types = warns ? new Types(project.checker, own, typescript7) : undefined;
+      return own.map((source) => ({
+        typeErrors: typeErrorsIn(source, relativePathOf(source), project, types),
+        warnings: types === undefined ? [] : warningsIn(source, relativePathOf(source), types),
+      }));
+    });
+    return { typeErrors: found.flatMap((it) => it.typeErrors), warnings: found.flatMap((it) => it.warnings) };
   } finally {
     api.close();
   }

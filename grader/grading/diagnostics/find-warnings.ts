@@ -1,8 +1,9 @@
 /**
  * A warning is about code that means something different in Python or Java. To add one, write a `Check` in one of the
- * files below, and give it a wrong and a right example in `dev/support/warning-examples.ts`.
+ * files below, and give it a wrong and a right example in `dev/support/warning-examples.ts`. Code that it
+ * suggests follows "Write", "Pass" or "Test", and is made of the student's own names. A test applies and compiles it.
  */
-import type { Node, SourceFile } from 'typescript/ast';
+import type { SourceFile } from 'typescript/ast';
 import { collectionChecks } from './collections.ts';
 import { keyOrderChecks } from './key-order.ts';
 import { numberChecks } from './numbers.ts';
@@ -10,22 +11,12 @@ import { objectChecks } from './objects.ts';
 import { statementChecks } from './statements.ts';
 import { descendantsOf, positionOf } from './syntax.ts';
 import type { Warning } from './type-checker.ts';
-import type { Check, Types } from './types.ts';
+import { type Types, unlessPanics } from './types.ts';
 
 const checks = [...collectionChecks, ...objectChecks, ...keyOrderChecks, ...numberChecks, ...statementChecks];
 
 /** A comment that turns off the warning for its line. */
 const INTENDED = /\/\/ *lockstep-ignore\b/;
-
-/** TypeScript's API has had internal errors on rare types. Such an error must cost only this warning. */
-function messageOf(check: Check, node: Node, types: Types): string | undefined {
-  try {
-    return check(node, types);
-  } catch (error) {
-    if (error instanceof Error && error.message.startsWith('panic:')) return undefined;
-    throw error;
-  }
-}
 
 /** At most one for each line. */
 export function warningsIn(source: SourceFile, file: string, types: Types): Warning[] {
@@ -33,7 +24,7 @@ export function warningsIn(source: SourceFile, file: string, types: Types): Warn
   const byLine = new Map<number, Warning>();
   for (const node of descendantsOf(source).slice(1)) {
     for (const check of checks) {
-      const message = messageOf(check, node, types);
+      const message = unlessPanics(() => check(node, types));
       if (message === undefined) continue;
       const { line, column } = positionOf(source, node.getStart());
       if (!byLine.has(line) && !INTENDED.test(lines[line - 1] ?? '')) byLine.set(line, { file, line, column, message });

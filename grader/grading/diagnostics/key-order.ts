@@ -3,7 +3,7 @@
  * (`engine/simulator/inputs.ts`), so these checks look for the cases in which the literals give no single order.
  */
 import * as ts from 'typescript/ast';
-import { asBinary, asCall, descendantsOf, EQUALITY, positionOf, quote } from './syntax.ts';
+import { asBinary, asCall, descendantsOf, EQUALITY, positionOf, quote, quoteOperand } from './syntax.ts';
 import type { Check, Types } from './types.ts';
 
 function argumentOf(node: ts.Node, global: string, methods: readonly string[]): ts.Node | undefined {
@@ -70,7 +70,7 @@ const orderInDoubt: Check = (node, types) => {
   const value = serialised ?? (isJoined ? argumentOf(node, 'Object', ['keys', 'values', 'entries']) : undefined);
   if (value === undefined || isOnlyShown(node)) return undefined;
   const doubt = doubtAbout(types.shapesIn(value), types);
-  return doubt && `This string depends on the order of keys, and ${doubt}. List the fields yourself: \`[a.x, a.y]\`.`;
+  return doubt && `This string depends on the order of keys, and ${doubt}. List the fields yourself, in an array.`;
 };
 
 const dictionariesCompared: Check = (node, types) => {
@@ -82,7 +82,8 @@ const dictionariesCompared: Check = (node, types) => {
   if (comparison && ts.isStringLiteral(comparison.right)) return undefined; // as in `=== '{}'`
   return (
     'Equal objects have different JSON if their keys were added in different orders. ' +
-    `Sort them first: \`Object.keys(${quote(value)}).sort()\`.`
+    `In place of \`${quote(value)}\`, write \`Object.keys(${quote(value)}).sort().map((key) => [key, ${quoteOperand(value)}[key]])\`, ` +
+    'and sort the other side too.'
   );
 };
 

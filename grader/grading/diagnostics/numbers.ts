@@ -1,6 +1,6 @@
 /** JavaScript has no integer type. A fraction is often intended, as in `votes > n / 2`, so it matters where it goes. */
 import * as ts from 'typescript/ast';
-import { asBinary, asCall, DEPTH_MAX, EQUALITY, isCondition, quote, unwrapped } from './syntax.ts';
+import { asBinary, asCall, DEPTH_MAX, EQUALITY, isCondition, quote, quoteOperand, unwrapped } from './syntax.ts';
 import type { Check, Types } from './types.ts';
 
 /** Whether a statement such as `half = Math.floor(half)` rounds this variable. */
@@ -26,12 +26,9 @@ const fractionAsInteger: Check = (node, types) => {
   const operands = numbers.flatMap((it) => operandsOf(it, types));
   const division = operands.find((it) => asBinary(it, ['/']));
   if (division)
-    return (
-      `This needs an integer, but \`/\` does not round: 5 / 2 is 2.5. ` +
-      `Write \`Math.floor(${quote(division, 'a / b')})\`.`
-    );
+    return `This needs an integer, but \`/\` does not round: 5 / 2 is 2.5. Write \`Math.floor(${quote(division)})\`.`;
   if (!ts.isElementAccessExpression(node) || !operands.some((it) => it.getText() === 'this.random()')) return undefined;
-  return 'An index must be an integer. Write `Math.floor(this.random() * n)`.';
+  return `An index must be an integer. Write \`Math.floor(${quote(node.argumentExpression)})\`.`;
 };
 
 function isRounded({ parent }: ts.Node): boolean {
@@ -47,7 +44,7 @@ const halfPlusOne: Check = (node, types) => {
   const other = startsWithOne ? sum.right : sum.left;
   const half = types.initialValueOf(other);
   if (asBinary(half, ['/'])?.right.getText() !== '2' || isRoundedLater(other)) return undefined;
-  return `\`/\` does not round: 3 / 2 + 1 is 2.5. Write \`Math.floor(${quote(half, 'n / 2')}) + 1\`.`;
+  return `\`/\` does not round: 3 / 2 + 1 is 2.5. Write \`Math.floor(${quote(half)}) + 1\`.`;
 };
 
 /** Without a semicolon, `const half = n // 2` is valid code. */
@@ -61,14 +58,14 @@ const floorDivision: Check = (node) => {
     return undefined;
   const rest = node.getSourceFile().text.slice(node.end);
   if (node.getText().endsWith(';') || !/^ *\/\/ *\d+( *[+-] *\d+)?;? *\r?\n/.test(rest)) return undefined;
-  return '`//` starts a comment. To divide and round down, write `Math.floor(a / b)`.';
+  return '`//` starts a comment. Divide with `/`, and round down with `Math.floor`.';
 };
 
 const negativeRemainder: Check = (node) => {
   const binary = ts.isElementAccessExpression(node) ? asBinary(node.argumentExpression, ['%']) : undefined;
   const difference = binary && asBinary(binary.left, ['-']);
   if (!binary || !difference || difference.left.getText().includes(binary.right.getText())) return undefined;
-  const size = quote(binary.right, 'n');
+  const size = quoteOperand(binary.right);
   return `\`%\` keeps the sign: -1 % 3 is -1, not 2. Write \`(${quote(binary.left)} + ${size}) % ${size}\`.`;
 };
 

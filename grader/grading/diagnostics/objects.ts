@@ -4,13 +4,14 @@ import { haveSameOrigin, isUpdatedInPlace } from './identity.ts';
 import { asBinary, asCall, EQUALITY, ORDER, quote } from './syntax.ts';
 import { type Check, isObject, type Types } from './types.ts';
 
-/** An example of comparing by contents, for a value like this one. */
+const FIELDS_MAX = 3;
+
+/** What to compare, for a value like this one. A field may be an object itself, so this gives no code. */
 function comparison(node: ts.Node, types: Types): string {
   if (types.kindOf(node) !== 'object') return 'the number of elements, and each element';
-  const fields = types.propertiesOf(node);
+  const fields = types.propertiesOf(node).map((it) => `\`${it}\``);
   if (fields.length === 0) return 'the fields';
-  const tests = fields.slice(0, 2).map((field) => `a.${field} === b.${field}`);
-  return `the fields: \`${tests.join(' && ')}\`${fields.length > tests.length ? ', and so on' : ''}`;
+  return `the fields one by one: ${fields.slice(0, FIELDS_MAX).join(', ')}${fields.length > FIELDS_MAX ? ' and so on' : ''}`;
 }
 
 const objectsCompared: Check = (node, types) => {
@@ -30,7 +31,7 @@ const objectsOrdered: Check = (node, types) => {
     return undefined;
   return (
     `\`${binary.operator}\` turns arrays and objects into strings, so [10] < [9]. ` +
-    'Compare one number at a time: `a.x < b.x || (a.x === b.x && a.y < b.y)`.'
+    'Compare one number at a time, and go on to the next only if they are equal.'
   );
 };
 
@@ -53,7 +54,7 @@ const objectAsKey: Check = (node, types) => {
   if (haveSameOrigin(call.receiver, call.argument, types) || isUpdatedInPlace(call.argument, types)) return undefined;
   return (
     `A ${kind} treats two objects or arrays with equal contents as different ${kind === 'Set' ? 'members' : 'keys'}. ` +
-    "Use a string made from the contents, such as `[a, b].join(':')`."
+    'Use a string made from the contents, for example with `join`.'
   );
 };
 
@@ -80,11 +81,14 @@ const sharedFill: Check = (node, types) => {
   const call = asCall(node, ['fill']);
   if (!call?.argument || types.kindOf(call.receiver) !== 'array' || !isObject(types.kindOf(call.argument)))
     return undefined;
-  const value = ts.isObjectLiteralExpression(call.argument) ? `(${quote(call.argument)})` : quote(call.argument);
-  return (
-    '`fill` puts the same object in every position, so changing one changes all. ' +
-    `Write \`Array.from({ length: n }, () => ${value})\`.`
-  );
+  const problem = '`fill` puts the same object in every position, so changing one changes all.';
+  const { receiver, argument } = call;
+  const isFresh =
+    ts.isObjectLiteralExpression(argument) || ts.isArrayLiteralExpression(argument) || ts.isNewExpression(argument);
+  // The suggestion makes another array, so it would not change one that exists already.
+  if (!isFresh || !/^(new )?Array\b/.test(receiver.getText())) return `${problem} Make a new one for each position.`;
+  const value = ts.isObjectLiteralExpression(argument) ? `(${quote(argument)})` : quote(argument);
+  return `${problem} Write \`Array.from(${quote(receiver)}, () => ${value})\`.`;
 };
 
 export const objectChecks = [

@@ -1,7 +1,17 @@
 /** Code that is valid, but does not run when or how it appears to. */
 import * as ts from 'typescript/ast';
 import { nearest } from '../../engine/base/nearest.ts';
-import { asBinary, asCall, descendantsOf, EQUALITY, isCondition, ORDER, positionOf, quote } from './syntax.ts';
+import {
+  asBinary,
+  asCall,
+  descendantsOf,
+  EQUALITY,
+  isCondition,
+  ORDER,
+  positionOf,
+  quote,
+  quoteOperand,
+} from './syntax.ts';
 import type { Check } from './types.ts';
 
 const notCalled: Check = (node, types) => {
@@ -10,7 +20,8 @@ const notCalled: Check = (node, types) => {
   const needsResult =
     ts.isExpressionStatement(parent) || isCondition(node) || asBinary(parent, [...ORDER, '+', '-', '*', '/']);
   if (!needsResult || types.kindOf(node) !== 'function' || types.mayBeNullish(node)) return undefined;
-  return `This names the function, but does not call it. Write \`${quote(node, 'f')}()\`.`;
+  const advice = types.hasParameters(node) ? 'Add its arguments, in parentheses.' : `Write \`${quote(node)}()\`.`;
+  return `This names the function, but does not call it. ${advice}`;
 };
 
 const NEED_RESULTS = ['filter', 'find', 'findIndex', 'findLast', 'some', 'every', 'map', 'flatMap', 'sort', 'toSorted'];
@@ -22,11 +33,12 @@ const unboundMethod: Check = (node, types) => {
   if (!method || !ts.isMethodDeclaration(method)) return undefined;
   if (!descendantsOf(method).some(({ kind }) => kind === ts.SyntaxKind.ThisKeyword)) return undefined;
   if (node.getSourceFile().text.includes(`${call.argument.getText()}.bind(`)) return undefined;
-  const parameters = `(${Array.from(method.parameters, ({ name }) => quote(name)).join(', ')})`;
-  return (
-    `A method that is passed as a value loses its \`this\`. ` +
-    `Pass \`${parameters} => ${quote(call.argument, 'this.f')}${parameters}\`.`
-  );
+  const name = quote(call.argument);
+  const parameters = `(${Array.from(method.parameters, (it) => quote(it.name)).join(', ')})`;
+  const arePlain = [...method.parameters].every((it) => ts.isIdentifier(it.name) && it.dotDotDotToken === undefined);
+  const owner = ts.isPropertyAccessExpression(call.argument) ? quote(call.argument.expression) : 'this';
+  const instead = arePlain ? `${parameters} => ${name}${parameters}` : `${name}.bind(${owner})`;
+  return `A method that is passed as a value loses its \`this\`. Pass \`${instead}\`.`;
 };
 
 const missingReturn: Check = (node) => {
@@ -43,11 +55,19 @@ const unusedComparison: Check = (node) => {
   return `\`${binary.operator}\` compares, and nothing uses the result. To assign, write \`=\`.`;
 };
 
+/** The names of the fields of the class that the node is in. */
+function fieldsAround(node: ts.Node): string[] {
+  if (ts.isSourceFile(node)) return [];
+  if (!ts.isClassDeclaration(node)) return fieldsAround(node.parent);
+  return [...node.members].flatMap((it) => (ts.isPropertyDeclaration(it) ? it.name.getText() : []));
+}
+
 const selfAssignment: Check = (node) => {
   const binary = asBinary(node, ['=']);
   if (!binary || !ts.isIdentifier(binary.left) || binary.left.getText() !== binary.right.getText()) return undefined;
   const name = quote(binary.left);
-  return `This assigns a variable to itself. To set the field, write \`this.${name} = ${name}\`.`;
+  const advice = fieldsAround(node).includes(name) ? ` To set the field, write \`this.${name} = ${name}\`.` : '';
+  return `This assigns a variable to itself.${advice}`;
 };
 
 const assignmentAsCondition: Check = (node) => {
@@ -60,14 +80,19 @@ const bareAlternative: Check = (node) => {
   const binary = asBinary(node, ['||']);
   const comparison = binary && asBinary(binary.left, EQUALITY);
   if (!binary || !comparison || !ts.isStringLiteral(binary.right) || !isCondition(node)) return undefined;
-  const instead = `${quote(comparison.left)} ${comparison.operator} ${quote(binary.right)}`;
+  const instead = `${quoteOperand(comparison.left)} ${comparison.operator} ${quote(binary.right)}`;
   const joint = comparison.operator.startsWith('!') ? '&&' : '||';
-  return `A string on its own always counts as true. Repeat the comparison: \`${joint} ${instead}\`.`;
+  return `A string on its own always counts as true. Write \`${joint} ${instead}\`.`;
 };
 
 const chainedComparison: Check = (node) => {
-  if (!ts.isBinaryExpression(node) || !asBinary(node, ORDER) || !asBinary(node.left, ORDER)) return undefined;
-  return 'Comparisons do not chain: `a < b < c` compares true or false with c. Write `a < b && b < c`.';
+  if (!ts.isBinaryExpression(node) || !asBinary(node, ORDER)) return undefined;
+  const { left, operatorToken, right } = node;
+  if (!ts.isBinaryExpression(left) || !asBinary(left, ORDER)) return undefined;
+  return (
+    `Comparisons do not chain: this compares true or false with \`${quote(right)}\`. ` +
+    `Write \`${quote(left)} && ${quote(left.right)} ${operatorToken.getText()} ${quote(right)}\`.`
+  );
 };
 
 /** The statement that ends an `if` or a loop. */

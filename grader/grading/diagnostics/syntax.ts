@@ -29,9 +29,19 @@ export function asBinary(node: ts.Node, operators: readonly string[]) {
   return { operator, left: unwrapped(node.left), right: unwrapped(node.right) };
 }
 
+/** The parts of an assignment or an increment. `x += 2` has the operator `+`, as `x++` does, and `x = 2` has none. */
+export function asAssignment(node: ts.Node) {
+  if (ts.isPostfixUnaryExpression(node) || ts.isPrefixUnaryExpression(node)) {
+    const isIncrement = node.operator === ts.SyntaxKind.PlusPlusToken;
+    if (!isIncrement && node.operator !== ts.SyntaxKind.MinusMinusToken) return undefined;
+    return { target: node.operand, operator: isIncrement ? '+' : '-', value: undefined };
+  }
+  const binary = asBinary(node, ['=', '+=', '-=', '*=', '/=', '??=', '||=']);
+  return binary && { target: binary.left, operator: binary.operator.slice(0, -1), value: binary.right };
+}
+
 /** What the node assigns to or increments, if it does. */
-export const assignedBy = (node: ts.Node): ts.Node | undefined =>
-  ts.isPostfixUnaryExpression(node) ? node.operand : asBinary(node, ['=', '+=', '-='])?.left;
+export const assignedBy = (node: ts.Node): ts.Node | undefined => asAssignment(node)?.target;
 
 /** The parts of `receiver.method(argument, …)`, if the node is that, with one of these methods. */
 export function asCall(node: ts.Node, methods: readonly string[]) {
@@ -54,12 +64,22 @@ export function isCondition(node: ts.Node): boolean {
 }
 
 /** In characters. A warning has to fit on a few lines. */
-const QUOTE_MAX = 32;
+const QUOTE_MAX = 60;
 
-/** The student's own code, for a message, or `placeholder` if it is too long. */
-export function quote(node: ts.Node, placeholder = 'x'): string {
+/** The student's own code, for a message. If it is too long, an ellipsis stands for it, never a made-up name. */
+export function quote(node: ts.Node): string {
   const text = node.getText();
-  return text.length > QUOTE_MAX || text.includes('\n') ? placeholder : text;
+  return text.length > QUOTE_MAX || text.includes('\n') ? '…' : text;
+}
+
+/** Like `quote`, with the parentheses that the expression needs before a dot or next to an operator. */
+export function quoteOperand(node: ts.Node): string {
+  const isLoose =
+    ts.isBinaryExpression(node) ||
+    ts.isConditionalExpression(node) ||
+    ts.isAsExpression(node) ||
+    ts.isPrefixUnaryExpression(node);
+  return isLoose ? `(${quote(node)})` : quote(node);
 }
 
 /** Both count from 1. */

@@ -13,11 +13,20 @@ import { kitOf, kitRoot } from '../loader/root.ts';
 import { bundleEntry, specifierOf } from '../sandbox/process/bundle.ts';
 import { makeTempFolder, removeTempFolder } from '../sandbox/process/temp-folder.ts';
 
+/** Where a type is missing, in the file of the error that this causes. `line` and `column` count from 1. */
+export interface MissingType {
+  readonly line: number;
+  readonly column: number;
+  /** The same for all errors with this cause. */
+  readonly advice: string;
+}
+
 export interface TypeProblem {
   readonly file: string;
   readonly line: number;
   readonly column: number;
   readonly text: string;
+  readonly missingType?: MissingType;
 }
 
 /** Code that probably does not do what its author expects. `line` and `column` count from 1. */
@@ -38,7 +47,7 @@ export interface Diagnostics {
 interface Options {
   readonly signal: AbortSignal;
   readonly secondsMax: number;
-  /** Whether to look for warnings too. Default: true. */
+  /** Whether to look for warnings and missing types too. Default: true. */
   readonly warns?: boolean;
 }
 

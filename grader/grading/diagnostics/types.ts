@@ -20,6 +20,16 @@ export interface Dialect {
   typeArgumentsOf(type: Type, checker: Checker): readonly Type[];
 }
 
+/** TypeScript's API has had internal errors on rare types. Such an error must cost only this one answer. */
+export function unlessPanics<T>(ask: () => T): T | undefined {
+  try {
+    return ask();
+  } catch (error) {
+    if (error instanceof Error && error.message.startsWith('panic:')) return undefined;
+    throw error;
+  }
+}
+
 function cached<Key, Value>(cache: Map<Key, Value>, key: Key, compute: () => Value): Value {
   if (!cache.has(key)) cache.set(key, compute());
   return cache.get(key) as Value; // just found or computed
@@ -59,6 +69,13 @@ export class Types {
 
   mayBeNullish(node: ts.Node): boolean {
     return this.membersOf(this.typeOf(node)).some(isNullish);
+  }
+
+  /** Whether the value is a function that declares any. */
+  hasParameters(node: ts.Node): boolean {
+    const type = this.definedTypeOf(node);
+    const signatures = type === undefined ? [] : this.checker.getSignaturesOfType(type, SignatureKind.Call);
+    return signatures.some(({ parameters }) => parameters.length > 0);
   }
 
   haveSameType(a: ts.Node, b: ts.Node): boolean {

@@ -252,7 +252,18 @@ export type NextStep = Static<typeof NextStep>;
 /** How far the program has got in the lesson, in the parts that were graded. */
 const LessonResult = Type.Object(
   {
-    steps: Type.Array(Type.Object({ id: Type.String(), bonus: Type.Boolean(), isDone: Type.Boolean() }, closed)),
+    steps: Type.Array(
+      Type.Object(
+        {
+          id: Type.String(),
+          bonus: Type.Boolean(),
+          isDone: Type.Boolean(),
+          /** The id of a check that it has passed. Absent if its checks were not run, or if none of them runs nodes. */
+          passedCheck: Type.Optional(Type.String()),
+        },
+        closed,
+      ),
+    ),
     /**
      * The parts whose tests run unfinished code, so that views show their steps instead of their failures and points.
      * Such a part has steps left to write, builds on a part that has, or passes its checks and shares a file with a

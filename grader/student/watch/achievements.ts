@@ -15,6 +15,7 @@ import {
 import { isPartDone, isWhole } from '../../grading/work/parts-done.ts';
 import type { Milestone } from '../../views/reports/milestone.ts';
 import { isWaiting, nextStepOf } from '../../views/reports/next-step.ts';
+import { isBlocked } from '../../views/reports/problems.ts';
 
 /** The tests in which the program did something wrong, or never became idle. */
 export const failedIn = (report: GradeReport | undefined): readonly TestResult[] =>
@@ -50,7 +51,8 @@ export function achievementsOf(
   logbook: Logbook,
 ): { readonly entries: readonly LogbookEntry[]; readonly milestone: Milestone } {
   const before = partsDone(logbook, lab.id);
-  const graded = isWhole(report) ? report.parts : [];
+  // The steps that cannot run have not been checked, so the student stays where they were.
+  const graded = isWhole(report) && !isBlocked(report) ? report.parts : [];
   const parts = graded.flatMap((part) => {
     const isDone = isPartDone(report, part, before);
     return isDone === undefined || isDone === before.includes(part.id)

@@ -62,7 +62,10 @@ export type Depth = 'quick' | 'full' | 'more' | 'show';
 export type SideEffect =
   | { readonly kind: 'log'; readonly entries: readonly LogbookEntry[] }
   | { readonly kind: 'edit'; readonly lab: Manifest; readonly file: string; readonly line: number }
-  /** Opens the lab's page: at this topic of a report on `part` or `test`, or else at the playground for `part`. */
+  /**
+   * Opens the lab's page: at this topic of a report on `part` or `test`, or else at the playground for `part`. `topic`
+   * may also be the id of a test or a check that has passed.
+   */
   | {
       readonly kind: 'page';
       readonly lab: Manifest;

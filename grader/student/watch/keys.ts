@@ -9,6 +9,7 @@ import {
   hintsFor,
   isStale,
   partToPlay,
+  passedTestShown,
   reportOf,
   resetChoices,
   showsStepText,
@@ -70,6 +71,7 @@ export function activeKeys(state: WatchState, scrolling: Scrolling): readonly Ke
   return [
     ...scrollKeys(state, scrolling),
     ...topicKeys(state),
+    ...passedRunKeys(state),
     key(['p'], 'p playground', () => send(state, { kind: 'page', lab, part: partToPlay(state) })),
     ...gradingKeys(state),
     key(['l'], 'l labs', () => become({ ...state, menu: { kind: 'labs', cursor } })),
@@ -119,11 +121,18 @@ function topicKeys(state: WatchState): Key[] {
     keys.push(key(['e'], 'e edit', () => send(state, { kind: 'edit', lab, file: where.file, line })));
   }
   const report = reportOf(state);
-  if (report !== undefined && runOfTopic(report, topic)?.events.length) {
+  if (report !== undefined && runOfTopic(report, topic)?.events.length && passedTestShown(state) === undefined) {
     const { part, test } = state;
     keys.push(key(['v'], 'v view run', () => send(state, { kind: 'page', lab, topic: topic.id, part, test })));
   }
   return keys;
+}
+
+function passedRunKeys(state: WatchState): Key[] {
+  const passed = passedTestShown(state);
+  if (passed === undefined) return [];
+  const { lab, part } = state;
+  return [key(['v'], 'v view run', () => send(state, { kind: 'page', lab, topic: passed, part }))];
 }
 
 /** Starts at the last hint that was used, so rereading it reveals nothing new. */

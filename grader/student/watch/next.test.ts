@@ -102,7 +102,7 @@ describe('keys', () => {
 
   test('only those that work are shown, and the others do nothing', () => {
     expect(shownAfter()).toBe('p r l x q');
-    expect(shownAfter(quick({}))).toBe('p m r l x q');
+    expect(shownAfter(quick({}))).toBe('v p m r l x q');
     expect(shownAfter(quick(skeleton))).toBe('h n e p o r l x q');
     expect(shownAfter(quick(halfWay))).toBe('↑↓ h n v p t o m r l x q');
     expect(play(['nhevtoam y'])).toMatchObject({ state: play([]).state, effects: [] });

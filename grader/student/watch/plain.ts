@@ -8,7 +8,7 @@ import { sanitised, styleOf } from '../../views/reports/style.ts';
 import { notJudgedWords, scoreWords } from '../../views/reports/text.ts';
 import { activeKeys } from './keys.ts';
 import { menuOf, newsOf, statusLine, topicSection } from './sections.ts';
-import { isEarly, isStale, reportOf, type WatchState } from './state.ts';
+import { isEarly, isStale, scoredReportOf, type WatchState } from './state.ts';
 
 /** Returns a function that maps each state to the text to print, which is often ''. */
 export function plainRenderer(): (state: WatchState) => string {
@@ -36,7 +36,7 @@ function sectionsOf(state: WatchState): string[][] {
     const entry = `${menu.entries[menu.cursor]} (${menu.cursor + 1} of ${menu.entries.length})`;
     return [say(menu.question), say(entry), keys];
   }
-  const report = reportOf(state);
+  const report = scoredReportOf(state);
   const score = report === undefined || isEarly(state) ? [] : pointsByPart(lab.id, report);
   const topic = topicSection(state, style, Number.POSITIVE_INFINITY);
   return [score.flatMap(say), ...newsOf(state, style), topic, say(statusLine(state, false)), keys];

@@ -1,7 +1,7 @@
 /** Renders the `watch` screen as lines. It is a pure function of the state. */
 import { stripVTControlCharacters } from 'node:util';
 import { takeColumns, widthOf, wrap } from '../../engine/trace/text.ts';
-import type { GradeReport, PartResult } from '../../grading/judge/report.ts';
+import type { GradeReport } from '../../grading/judge/report.ts';
 import { shortLab } from '../../views/reports/commands.ts';
 import { clip, hang, leftAndRight } from '../../views/reports/layout.ts';
 import { isWaiting, stepsDone } from '../../views/reports/next-step.ts';
@@ -9,10 +9,8 @@ import { partScore, standingIn, standingOfPart, totalNotJudged, worstStanding } 
 import { plural, type Standing, type Style, sanitised, styleOf } from '../../views/reports/style.ts';
 import { activeKeys, type Scrolling } from './keys.ts';
 import { menuOf, newsOf, statusLine, topicSection } from './sections.ts';
-import { isEarly, isStale, reportOf, topicOf, topics, type WatchState } from './state.ts';
+import { isEarly, isStale, scoredReportOf, topicOf, topics, type WatchState } from './state.ts';
 
-/** In a window at least this tall, each part gets its own line. */
-const TALL = 32;
 const LEAST = { width: 60, height: 10 };
 /** Lines reserved for the keys, even when there are only a few, so the layout does not jump. */
 const KEY_LINES = 2;
@@ -26,7 +24,7 @@ function frameOf(state: WatchState): Frame {
   const { view } = state;
   const height = view.height ?? 0;
   const style = styleOf(view);
-  const board = state.menu === undefined ? boardOf(state, style, height >= TALL) : [];
+  const board = state.menu === undefined ? boardOf(state, style) : [];
   const top = [heading(state, style), ...board, ''].flatMap((line) => hardWrap(line, view.width));
   const room = Math.max(1, height - top.length - 1 - KEY_LINES);
   const body = bodyOf(state, style, room).flatMap((line) => hardWrap(line, view.width));
@@ -79,7 +77,7 @@ function hardWrap(line: string, width: number): string[] {
 
 function heading(state: WatchState, style: Style): string {
   const { lab, test, part, view } = state;
-  const report = isEarly(state) ? undefined : reportOf(state);
+  const report = isEarly(state) ? undefined : scoredReportOf(state);
   const only = test ?? (part === undefined ? undefined : `part ${part}`);
   // There is no room to count the bonus points that have not been judged.
   const waiting = report === undefined || stepsDone(report, false) ? 0 : totalNotJudged(report, false);
@@ -109,37 +107,24 @@ function bodyOf(state: WatchState, style: Style, room: number): string[] {
   return [...news, ...topicSection(state, style, room - news.length)];
 }
 
-/**
- * The points for each part, with a mark per test if there is space. During a quick run, finished tests show their new
- * mark.
- */
-function boardOf(state: WatchState, style: Style, isTall: boolean): string[] {
-  const report = reportOf(state);
+/** One line with the points of each part. During a quick run, a part's mark follows the tests that have finished. */
+function boardOf(state: WatchState, style: Style): string[] {
+  const report = scoredReportOf(state);
   if (report === undefined) return [];
-  const parts = report.parts.map((part) => ({ part, marks: marksOf(state, report, part.id) }));
   const bonusMark = style.unicode ? '★' : '*';
-  const star = (bonus: boolean) => (bonus ? bonusMark : '');
-  const pointsOf = (part: PartResult) =>
-    isEarly(state) && !isWaiting(report, part.id) ? `? of ${part.of}` : partScore(report, part);
-  if (!isTall) {
-    const cells = parts.map(({ part, marks }) => {
-      // The mark goes with the points, unless the tests are ahead of them.
-      const isAhead = isEarly(state) || marks.some((it) => it.hasChanged);
-      const standing = isAhead ? worstStanding(marks.map((it) => it.standing)) : standingOfPart(report, part);
-      const isOld = isStale(state) && marks.every((it) => it.isOld || it.standing !== standing);
-      const name = `${part.id}${star(part.bonus)} ${markText(standing, isOld, style)}`;
-      // The steps of all parts would not fit on one line.
-      return isWaiting(report, part.id) && report.unstarted.includes(part.id) ? name : `${name} ${pointsOf(part)}`;
-    });
-    return [cells.join('    ')];
-  }
-  return parts.map(({ part, marks }) => {
-    const points = pointsOf(part).padStart(report.lesson?.waiting.length ? 14 : 10);
-    const name = `Part ${part.id}${star(part.bonus).padEnd(1)} ${sanitised(part.title, style.unicode)}`;
-    const shownMarks = marks.length + 20 + points.length > style.width ? [] : marks;
-    const left = leftAndRight(name, '', style.width - shownMarks.length - points.length, style.ellipsis);
-    return left + shownMarks.map((it) => markText(it.standing, it.isOld, style)).join('') + points;
+  const cells = report.parts.map((part) => {
+    const marks = marksOf(state, report, part.id);
+    // The mark goes with the points, unless the tests are ahead of them.
+    const isAhead = isEarly(state) || marks.some((it) => it.hasChanged);
+    const standing = isAhead ? worstStanding(marks.map((it) => it.standing)) : standingOfPart(report, part);
+    const isOld = isStale(state) && marks.every((it) => it.isOld || it.standing !== standing);
+    const name = `${part.id}${part.bonus ? bonusMark : ''} ${markText(standing, isOld, style)}`;
+    const waits = isWaiting(report, part.id);
+    // The steps of all parts would not fit on one line.
+    if (waits && report.unstarted.includes(part.id)) return name;
+    return `${name} ${isEarly(state) && !waits ? `? of ${part.of}` : partScore(report, part)}`;
   });
+  return [cells.join('    ')];
 }
 
 const markText = (standing: Standing, isOld: boolean, style: Style): string =>

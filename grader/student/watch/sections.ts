@@ -2,12 +2,14 @@
  * The content of `watch`, as sections of lines. `screen.ts` fits them into a window, and `plain.ts` prints the ones
  * that change.
  */
+import type { GradeReport } from '../../grading/judge/report.ts';
 import { partsDone } from '../../grading/loader/logbook.ts';
-import { playCommand, shortLab } from '../../views/reports/commands.ts';
-import { warningSection } from '../../views/reports/diagnostics.ts';
-import { hang, leftAndRight } from '../../views/reports/layout.ts';
+import { gradeCommand, playCommand, shortLab } from '../../views/reports/commands.ts';
+import { foldedWarningLines } from '../../views/reports/diagnostics.ts';
+import { clip, hang, leftAndRight } from '../../views/reports/layout.ts';
 import { isLabDone, milestoneLines } from '../../views/reports/milestone.ts';
 import { lastPrintedLines, printedLines, undrawnLines } from '../../views/reports/opened-run.ts';
+import { sideProblemWords } from '../../views/reports/problems.ts';
 import { progressWords } from '../../views/reports/progress.ts';
 import { plural, type Style, sanitised, styleOf } from '../../views/reports/style.ts';
 import { topicLines } from '../../views/reports/topic-lines.ts';
@@ -18,6 +20,7 @@ import {
   hintsFor,
   isStale,
   lessonOf,
+  passedTestShown,
   reportOf,
   resetChoices,
   showsStepText,
@@ -79,20 +82,33 @@ function reportLines(
     lesson !== undefined && it.kind === 'next-step'
       ? [
           ...stepLines(report, it, lesson, view.diagrams ? style : { ...style, divider: '' }),
-          ...warningSection(report, style),
+          ...foldedWarningLines(report, style),
         ]
       : topicLines(report, it, { ...view, engineNotes, typeErrors, files, baselines });
   const lines =
     topic === undefined
-      ? [...successLines(state, style), ...printed, ...warningSection(report, style)]
+      ? [...successLines(state, style), ...printed, ...foldedWarningLines(report, style)]
       : [...linesOf(topic), ...printed];
   if (topic?.kind === 'problems') return lines;
-  const visible = lines.slice(0, room);
+  const aside = sideProblemWords(printable);
+  const lead = [
+    ...(aside === undefined ? [] : [style.ink.dim(clip(aside, style.width, style.ellipsis))]),
+    ...passedRunLines(state, printable, style),
+  ];
+  const visible = lines.slice(0, room - lead.length);
   return [
+    ...lead,
     ...lastPrintedLines(printable, topic, visible, style),
     ...lines,
     ...undrawnLines(printable, topic, visible, style),
   ];
+}
+
+function passedRunLines(state: WatchState, report: GradeReport, { ink }: Style): string[] {
+  const test = passedTestShown(state);
+  if (test === undefined) return [];
+  const how = state.view.keys ? 'press v' : gradeCommand(report, `--test ${test}`);
+  return [ink.green(`See a run that passed: ${how}`)];
 }
 
 function howToPlay(state: WatchState): string {

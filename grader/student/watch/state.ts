@@ -7,6 +7,9 @@ import type { Progress } from '../../grading/judge/api.ts';
 import type { GradeReport } from '../../grading/judge/report.ts';
 import type { Logbook } from '../../grading/loader/logbook.ts';
 import type { Milestone } from '../../views/reports/milestone.ts';
+import { runOfTopic } from '../../views/reports/opened-run.ts';
+import { passedTestOf } from '../../views/reports/passed-run.ts';
+import { showsOnlyProblems } from '../../views/reports/problems.ts';
 import type { Standing } from '../../views/reports/style.ts';
 import { type Topic, topicsOf } from '../../views/reports/topics.ts';
 import type { Depth, View, WatchEffect, WatchOutcome } from './events.ts';
@@ -63,6 +66,12 @@ export interface Transition {
 export const reportOf = ({ outcome }: WatchState): GradeReport | undefined =>
   outcome?.kind === 'graded' ? outcome.report : undefined;
 
+/** The report, unless its score is not to be shown. */
+export function scoredReportOf(state: WatchState): GradeReport | undefined {
+  const report = reportOf(state);
+  return report && showsOnlyProblems(report) ? undefined : report;
+}
+
 export function topics(state: WatchState): readonly Topic[] {
   const report = reportOf(state);
   return report === undefined ? [] : topicsOf(report);
@@ -89,6 +98,14 @@ export function stepTextOf(state: WatchState) {
 export function showsStepText(state: WatchState): boolean {
   const topic = topicOf(state);
   return topic?.kind === 'next-step' && stepTextOf(state) !== undefined && topic.step.isAttempted === state.isSwitched;
+}
+
+/** The test whose passing run is on offer. There is none while the student reads a result that has a run of its own. */
+export function passedTestShown(state: WatchState): string | undefined {
+  const report = reportOf(state);
+  if (report === undefined) return undefined;
+  const hasOwnRun = !showsStepText(state) && runOfTopic(report, topicOf(state)) !== undefined;
+  return hasOwnRun ? undefined : passedTestOf(report);
 }
 
 /** The hints for the topic that is shown. */

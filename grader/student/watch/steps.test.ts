@@ -11,7 +11,7 @@ import { renderText } from '../../views/reports/text.ts';
 import type { View } from './events.ts';
 import { plainRenderer } from './plain.ts';
 import { type Move, play, quick } from './play.fixture.ts';
-import { screen } from './screen.ts';
+import { screen, scrollingOf } from './screen.ts';
 
 const short = { quick: true, failFast: true, longTests: [], opensRun: true };
 const lab = loadManifest('00-warm-up');
@@ -56,4 +56,38 @@ test('no full run follows while a required step is left', () => {
 
 test('--show accepts the next step', () => {
   expect(renderText(untried.report, { ...plainPage, show: 'B1' })).not.toContain('not among');
+});
+
+test('a step that has been attempted does not name its file', () => {
+  expect(textAfter(slipped)).not.toContain('Work in');
+});
+
+test('at 100 × 32, the report has 26 rows', () => {
+  expect(scrollingOf(watch([slipped], { width: 100, height: 32 }).state).room).toBe(26);
+});
+
+test('a syntax error is shown alone, and the student stays at their step', async () => {
+  const program = programOf({ kind: 'skeleton' }, { 'client.ts': [['todo("A1', 'this.output(todo("A1']] });
+  const broken = { ...quick({}), report: await reportOf({ program: { ...program, label: 'handed in' }, ...short }) };
+  expect(broken.report.nextSteps).toMatchObject([{ id: 'C1' }, {}]);
+  const plain = plainRenderer()(watch([broken], { diagrams: false }).state);
+  for (const text of [textAfter(broken), textAfter(broken, 'n'), plain, renderText(broken.report, plainPage)]) {
+    expect(text).toContain('not valid TypeScript');
+    expect(text).not.toMatch(/C1|Part [A-Z]|\d of \d|✘|Fix: Fix/);
+  }
+  expect(watch([broken]).state.logbook).toBe(watch([]).state.logbook);
+});
+
+test('a step that passes offers the run of its check, and a step that fails does not', async () => {
+  const program = programOf({ kind: 'before-step', id: 'B2' });
+  const passed = { ...quick({}), report: await reportOf({ program, ...short }) };
+  expect(textAfter(passed)).toContain('See a run that passed: press v');
+  expect(watch([passed, 'v']).effects).toMatchObject([{ sideEffect: { kind: 'page', topic: 'step-b1' } }]);
+  expect(renderText(passed.report, plainPage)).toMatch(/See a run that passed .* --test step-b1$/m);
+  for (const asked of [{ show: { id: 'step-b1' } }, { test: 'step-b1' }]) {
+    const { run } = await reportOf({ program, ...short, ...asked });
+    expect(run).toMatchObject({ test: 'step-b1', isNamed: true });
+    expect(run?.events.length).toBeGreaterThan(0);
+  }
+  expect(textAfter(slipped) + renderText(slipped.report, plainPage)).not.toContain('that passed');
 });

@@ -6,9 +6,8 @@ import { loadSuite } from '../../grading/loader/load-suite.ts';
 import { loadMistakes, loadVariants, type Mistake } from '../../grading/loader/load-variants.ts';
 import type { ProgramSource } from '../../grading/loader/read-program.ts';
 import type { Alternative } from '../../grading/loader/variants.ts';
-import { isDone } from '../../views/reports/headline.ts';
 import { standingOfPart } from '../../views/reports/overview.ts';
-import { topicsOf } from '../../views/reports/topics.ts';
+import { isDone, topicsOf } from '../../views/reports/topics.ts';
 import { causeLines } from './causes.ts';
 import type { LabCheck } from './lab-check.ts';
 

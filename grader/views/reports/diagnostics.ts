@@ -1,8 +1,10 @@
 /** Type errors and warnings. They never affect verdicts, but they often explain a failure. */
 
+import { listOf } from '../../engine/trace/text.ts';
 import type { TypeProblem, Warning } from '../../grading/diagnostics/type-checker.ts';
 import type { Failure, GradeReport } from '../../grading/judge/report.ts';
-import { folderOfLines } from './commands.ts';
+import { distinctBy } from '../diagram/kinds.ts';
+import { folderOfLines, repeatCommand } from './commands.ts';
 import { entryLines, header } from './counterexample.ts';
 import { type Entry, entry } from './entries.ts';
 import { mayHaveRun, mayUseFile } from './executed.ts';
@@ -21,9 +23,11 @@ type Place = Pick<Warning, 'file' | 'line'>;
 
 const isAt = (it: Place, where: Place | null | undefined): boolean => it.file === where?.file && it.line === where.line;
 
-/** These ask for an annotation or for narrowing, and say nothing about what the code does. */
-const isFormality = ({ text }: TypeProblem): boolean =>
-  /implicitly has|of type 'unknown'|[tT]ype '[^']*\bJson\b|on type '(never|\{\}|object)'/.test(text);
+/** These ask for an annotation or for narrowing. Correct code has them too, so they explain no failure. */
+const isFormality = ({ text, missingType }: TypeProblem): boolean =>
+  missingType !== undefined ||
+  /implicitly has|is possibly '|of type 'unknown'|[tT]ype '[^']*\bJson\b|on type '(never|\{\}|object)'/.test(text) ||
+  /\| (null|undefined)' is not assignable/.test(text);
 
 /** Most type errors are in code that works. These are not. */
 const likelyBugs = [
@@ -49,76 +53,109 @@ function nearestFirst<T extends Place>(all: readonly T[], where: Place | null | 
   return all.toSorted((a, b) => distanceOf(a) - distanceOf(b));
 }
 
-export interface DiagnosticEntries {
-  /** A section that goes before the failure, if a type error explains it. */
-  readonly cause: Entry[];
-  /** For the topic's own section: the warnings, and a type error that is likely to be a bug. */
-  readonly others: Entry[];
-}
-
 /**
- * A type error counts as the cause only if the program threw at its line. Nothing is said about a line that the
- * failure's run does not execute, unless its error is the reason. `subject` is `untested` if no run established some
- * rule, and undefined if nothing has gone wrong yet.
+ * The warnings for a topic, and a type error that is likely to be a bug. They follow what the run shows. Nothing is
+ * said about a line that the failure's run does not execute, unless its error is the reason. `subject` is `untested` if
+ * no run established some rule, and undefined if nothing has gone wrong yet.
  */
 export function diagnosticEntries(
   report: GradeReport,
   typeErrors: readonly TypeProblem[],
   subject: Failure | 'untested' | undefined,
   style: Pick<Style, 'unicode' | 'ellipsis'>,
-): DiagnosticEntries {
+): Entry[] {
+  if (subject === undefined) return foldedEntries(report.warnings ?? [], style);
   const failure = subject === 'untested' ? undefined : subject;
   const where = failure?.where;
   const run = failure?.counterexample ?? { events: [] };
   const hasRun = (it: Place) => mayHaveRun(run, it);
   const warnings = nearestFirst((report.warnings ?? []).filter(hasRun), where);
-  const others = warningEntries(warnings, WARNINGS_MAX, style);
+  const spelledOut = warnings.slice(0, WARNINGS_MAX);
+  const more = warnings.slice(WARNINGS_MAX);
   // A warning says more than a type error on the same line does.
   const errors = nearestFirst(sanitised(typeErrors, style.unicode), where).filter(
-    (it) => !warnings.slice(0, WARNINGS_MAX).some((warning) => isAt(it, warning)),
+    (it) => !spelledOut.some((warning) => isAt(it, warning)),
   );
-  const clippedText = ({ text }: TypeProblem) => clip(text, TEXT_MAX, style.ellipsis);
-  const cause = errors.find((it) => failure?.verdict === 'threw' && isAt(it, where) && !isFormality(it));
-  if (cause !== undefined)
-    return {
-      cause: [...entry.sentence('TypeScript', clippedText(cause), 'threw'), ...entry.source('Where', cause)],
-      others,
-    };
-  if (subject === undefined) return { cause: [], others };
   const likely =
+    errors.find((it) => failure?.verdict === 'threw' && isAt(it, where) && !isFormality(it)) ??
     errors.find((it) => isLikelyBug(it) && hasRun(it)) ??
     errors.find((it) => explainsDeadCode(it) && mayUseFile(run, it.file));
-  return { cause: [], others: [...others, ...(likely ? entry.source('Type error', likely, clippedText(likely)) : [])] };
+  return [
+    ...spelledOut.flatMap((it) => entry.source('Warning', it, it.message)),
+    ...(more.length === 0
+      ? []
+      : entry.sentence('', `${plural(more.length, 'more warning')}: ${placeList(more, style)}`)),
+    ...(likely ? entry.source('Type error', likely, clip(likely.text, TEXT_MAX, style.ellipsis)) : []),
+  ];
 }
 
-/** Spells out the first `most`, and names the lines of the others. */
-function warningEntries(warnings: readonly Warning[], most: number, { ellipsis }: Pick<Style, 'ellipsis'>): Entry[] {
-  const entries = warnings.slice(0, most).flatMap((it) => entry.source('Warning', it, it.message));
-  const others = warnings.slice(most).map(({ file, line }) => `${file}:${line}`);
-  if (others.length === 0) return entries;
-  const text = `${plural(others.length, 'more warning')}: ${others.join(', ')}`;
-  return [...entries, ...entry.sentence('', clip(text, TEXT_MAX, ellipsis))];
+const placeList = (places: readonly Place[], { ellipsis }: Pick<Style, 'ellipsis'>): string =>
+  clip(places.map(({ file, line }) => `${file}:${line}`).join(', '), TEXT_MAX, ellipsis);
+
+/** While nothing fails, warnings are only mentioned. */
+const foldedEntries = (warnings: readonly Warning[], style: Pick<Style, 'ellipsis'>): Entry[] =>
+  warnings.length === 0
+    ? []
+    : entry.sentence(
+        warnings.length === 1 ? 'Warning' : 'Warnings',
+        `At ${placeList(warnings, style)}. No points are lost for that.`,
+      );
+
+/** A blank line, where the warnings are, and the command that spells them out. Empty if there are none. */
+export function foldedWarningLines(given: GradeReport, style: Style): string[] {
+  const report = sanitised(given, style.unicode);
+  const entries = foldedEntries(report.warnings ?? [], style);
+  if (entries.length === 0) return [];
+  return ['', ...entryLines([...entries, ...entry.command('', repeatCommand(report, '--verbose'))], style)];
 }
 
 export const WARNINGS = 'Warnings, which cost nothing';
 
+/** How many lines a remark names. */
+const LINES_MAX = 6;
+
 /**
- * The first `most` warnings apart from any topic, and then the type errors, after a blank line. Empty if there are
- * none.
+ * Every warning, and then every type error, with one entry for each cause: a missing type, or else the same words in
+ * the same file.
  */
-export function warningSection(
-  given: GradeReport,
-  style: Style,
-  most = 1,
-  typeErrors: readonly TypeProblem[] = [],
-): string[] {
-  const report = sanitised(given, style.unicode);
-  const entries = [
-    ...warningEntries(report.warnings ?? [], most, style),
-    ...sanitised(typeErrors, style.unicode).flatMap((it) =>
-      entry.source('Type error', it, clip(it.text, TEXT_MAX, style.ellipsis)),
+export function remarkEntries(
+  { warnings = [] }: GradeReport,
+  typeErrors: readonly TypeProblem[],
+  { ellipsis }: Pick<Style, 'ellipsis'>,
+): Entry[] {
+  const all = [
+    ...warnings.map((it) => ({ label: 'Warning', place: it, line: it.line, text: it.message })),
+    ...typeErrors.map(({ file, line, column, text, missingType: missing }) =>
+      missing === undefined
+        ? { label: 'Type error', place: { file, line, column }, line, text: clip(text, TEXT_MAX, ellipsis) }
+        : {
+            label: 'Missing type',
+            place: { file, line: missing.line, column: missing.column },
+            line,
+            text: missing.advice,
+          },
     ),
   ];
+  const keyOf = ({ place, text }: (typeof all)[number]) => `${place.file} ${text}`;
+  return distinctBy(all, keyOf).flatMap((first) => {
+    const { label, place, text } = first;
+    const lines = new Set(all.filter((it) => keyOf(it) === keyOf(first)).map(({ line }) => line));
+    const others = [...lines].filter((line) => line !== place.line).map(String);
+    if (others.length === 0) return entry.source(label, place, text);
+    const named =
+      others.length > LINES_MAX ? [...others.slice(0, LINES_MAX), `${others.length - LINES_MAX} more`] : others;
+    return entry.source(
+      label,
+      place,
+      `${text} This also concerns ${others.length === 1 ? 'line' : 'lines'} ${listOf(named)}.`,
+    );
+  });
+}
+
+/** A blank line, and all of `remarkEntries`. Empty if there are none. */
+export function warningSection(given: GradeReport, typeErrors: readonly TypeProblem[], style: Style): string[] {
+  const report = sanitised(given, style.unicode);
+  const entries = remarkEntries(report, sanitised(typeErrors, style.unicode), style);
   if (entries.length === 0) return [];
   return ['', header(WARNINGS, style), ...entryLines(entries, style, folderOfLines(report.lab.id, report.program))];
 }

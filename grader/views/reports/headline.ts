@@ -3,10 +3,10 @@ import type { GradeReport } from '../../grading/judge/report.ts';
 import { placeText } from './entries.ts';
 import { countRepeats } from './layout.ts';
 import { stepWords } from './next-step.ts';
-import { cannotRunWords, inSourceOrder } from './problems.ts';
+import { cannotRunWords, problemsOf } from './problems.ts';
 import { plural, type Standing, sanitised } from './style.ts';
 import { scoreSentence } from './text.ts';
-import { openRules, type Topic, topicsOf } from './topics.ts';
+import { isDone, openRules, type Topic, topicsOf } from './topics.ts';
 import { todosOf, todoText } from './unstarted.ts';
 
 export interface TopicSummary {
@@ -18,7 +18,7 @@ export interface TopicSummary {
 export function topicSummary(report: GradeReport, topic: Topic): TopicSummary {
   switch (topic.kind) {
     case 'problems': {
-      const [first] = inSourceOrder(report.problems);
+      const [first] = problemsOf(report);
       const text = first === undefined ? '' : `${placeText(first, '')}: ${first.text}`;
       return { standing: 'rejected', title: cannotRunWords(report), text };
     }
@@ -46,12 +46,6 @@ export function topicSummary(report: GradeReport, topic: Topic): TopicSummary {
     default:
       return topic satisfies never;
   }
-}
-
-/** Whether nothing is left but bonus parts that have not been started. */
-export function isDone(report: GradeReport): boolean {
-  const isOptional = ({ part }: Topic) => part?.bonus === true && report.unstarted.includes(part.id) && report.of > 0;
-  return topicsOf(report).every(isOptional);
 }
 
 /** One sentence for a status line: the first topic. */

@@ -4,6 +4,7 @@ import { gradeCommand, lessonPath } from './commands.ts';
 import { causeEntries, verdictLabel } from './counterexample.ts';
 import { type Entry, entry } from './entries.ts';
 import { failureLines } from './failure-lines.ts';
+import { partsThatCannotRun } from './problems.ts';
 import { plural } from './style.ts';
 import type { Versions } from './where-to-look.ts';
 
@@ -27,10 +28,12 @@ export const isWaiting = ({ lesson }: Pick<GradeReport, 'lesson'>, part: string)
  * place of the points, because a step that is done right can still cost points until the next one is done.
  */
 export function stepsDone(
-  report: Partial<Pick<GradeReport, 'lesson' | 'problems'>>,
+  report: Partial<Pick<GradeReport, 'lesson' | 'parts' | 'tests'>>,
   isBonus: boolean,
 ): string | undefined {
-  if (report.problems?.length) return undefined; // the steps in a file that cannot run have not been checked
+  const { parts = [], tests = [] } = report;
+  // The steps in a file that cannot run have not been checked.
+  if (partsThatCannotRun({ parts, tests }).some(({ bonus }) => bonus === isBonus)) return undefined;
   const steps = report.lesson?.steps.filter(({ bonus }) => bonus === isBonus) ?? [];
   const done = steps.filter(({ isDone }) => isDone);
   // Nobody has to start a bonus part.
@@ -61,7 +64,8 @@ export function stepEntries(
   return [
     ...checkEntries(step, engineNote, versions),
     ...diagnostics,
-    ...workEntries(step),
+    // The report on an attempt points to lines, which say more than the step's file does.
+    ...(step.isAttempted && step.todos.length === 0 ? [] : workEntries(step)),
     ...(mayBeOtherDesign(report, step) ? entry.sentence('Note', OTHER_DESIGN) : []),
     ...entry.document('Lesson', lessonPath(report.lab.id)),
     ...(report.unstarted.includes(step.part) && step.failure.verdict === 'todo' ? [] : entry.command('Rerun', rerun)),

@@ -89,6 +89,7 @@ function waitingNote(report: GradeReport, part: PartResult): string {
 
 /** What goes with a part's score: "unsafe, so far". */
 export function partNote(report: GradeReport, part: PartResult): string {
+  if (standingOfPart(report, part) === 'rejected') return 'cannot run';
   if (isWaiting(report, part.id)) return waitingNote(report, part);
   const notes: string[] = [];
   if (isUnstarted(report, part))

@@ -6,6 +6,7 @@ import type { Program } from '../../grading/loader/program.ts';
 import { showCommand, sourceFolder } from './commands.ts';
 import { filesOfNodes, handlerNames, methodsOf } from './handlers.ts';
 import { placeOfStep, stepWords } from './next-step.ts';
+import { showsOnlyProblems } from './problems.ts';
 import { scoreWords } from './text.ts';
 import { openRules, type Topic, topicsOf } from './topics.ts';
 import { todosOf, todoText } from './unstarted.ts';
@@ -28,7 +29,7 @@ export function renderProblemList(report: GradeReport, files: Program['files']):
   const topicProblems = (topic: Topic): string[] => {
     switch (topic.kind) {
       case 'problems':
-        return report.problems.map((it) => problemLine(it, 'error', `${it.text}. ${it.fix}`));
+        return []; // they are listed even if they are no topic
       case 'failure': {
         const { id, because, where, counterexample } = topic.failure;
         const message = `${where ? '' : `${id}: `}${because} To see why: ${showCommand(report, id)}`;
@@ -52,8 +53,10 @@ export function renderProblemList(report: GradeReport, files: Program['files']):
         return topic satisfies never;
     }
   };
+  const problems = report.problems.map((it) => problemLine(it, 'error', `${it.text}. ${it.fix}`));
   const warnings = (report.warnings ?? []).map((it) => problemLine(it, 'warning', it.message));
-  return `${[...new Set(topicsOf(report).flatMap(topicProblems)), ...warnings, `${scoreWords(report)}.`].join('\n')}\n`;
+  const rest = showsOnlyProblems(report) ? [] : [...warnings, `${scoreWords(report)}.`];
+  return `${[...new Set([...problems, ...topicsOf(report).flatMap(topicProblems)]), ...rest].join('\n')}\n`;
 }
 
 /** A violation has no line, so this finds the last of the student's handlers that ran up to its facts. */

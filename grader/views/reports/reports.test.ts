@@ -17,13 +17,16 @@ import { type Ending, sampleReport, withDeductions } from '#dev/sample-reports';
 import { withDefinitions } from '#dev/schema-definitions';
 import { widthOf } from '../../engine/trace/text.ts';
 import { GradeReport } from '../../grading/judge/report.ts';
+import { missingFile } from '../../grading/loader/program.ts';
 import { renderHtml } from '../../web/report/html.ts';
 import { labelled } from './counterexample.ts';
+import { remarkEntries } from './diagnostics.ts';
 import { renderJson } from './json.ts';
 import { renderProblems } from './problems.ts';
 import { shortened } from './shortened.ts';
 import { styleOf } from './style.ts';
 import { type ReportTextOptions, renderCounterexample, renderText } from './text.ts';
+import { topicsOf } from './topics.ts';
 
 const ajvOptions = { strict: true, code: { optimize: false } };
 /** It compiles each schema only once. */
@@ -168,20 +171,65 @@ test('however much goes wrong, a report has at most 80 lines of text, and says w
   expect(lines.slice(0, 24).join('\n')).toContain("Property 'id'");
 });
 
-test('a type error comes first only if the program threw at its line, and the commands stay with the failure', () => {
+test('a type error follows the failure, and one that correct code has too is left to --verbose', () => {
   const threw = sampleReport(nodeErrors);
-  const there = { ...typo, ...threw.failures[0]!.where! };
-  const elsewhere = { ...there, line: there.line + 20 };
-  const formality = { ...there, text: "Parameter 'x' implicitly has an 'any' type." };
+  const there = { ...typo, ...threw.failures[0]!.where!, text: 'This expression is not callable.' };
+  const elsewhere = { ...typo, file: there.file, line: there.line + 20 };
   const textOf = (report: typeof threw, ...typeErrors: (typeof there)[]) =>
     renderText(report, { ...plainTerminal, typeErrors });
-  expect(textOf(threw, elsewhere, there)).toMatch(RegExp(`fix this first.*:${there.line}:.*Exception`, 's'));
-  expect(textOf(threw, formality)).not.toContain('Type error');
-  expect(renderText(threw, { ...plainTerminal, typeErrors: [formality], verbose: true })).toContain('Type error');
-  for (const text of [textOf(threw, elsewhere), textOf(sampleReport(halfWay), there)]) {
-    expect(text).not.toMatch(/^Type error/m);
-    expect(text).toMatch(/counterexample.* {2}Type error.*Rerun/s);
+  expect(textOf(threw, elsewhere, there)).toMatch(/Exception.* {2}Type error.*not callable.*Rerun/s);
+  expect(textOf(sampleReport(halfWay), elsewhere)).toMatch(/counterexample.* {2}Type error.*Rerun/s);
+  for (const text of [
+    "Parameter 'x' implicitly has an 'any' type.",
+    "'r' is possibly 'null' or 'undefined'.",
+    "Argument of type 'number | undefined' is not assignable to parameter of type 'number'.",
+  ]) {
+    const typeErrors = [{ ...there, text }];
+    expect(textOf(threw, ...typeErrors)).toBe(textOf(threw));
+    expect(renderText(threw, { ...plainTerminal, typeErrors, verbose: true })).toContain('Type error');
   }
+});
+
+test('one missing type is one remark, and so are the same words in one file', () => {
+  const at = (file: string, line: number, text: string) => ({ file, line, column: 1, text });
+  const missingType = { line: 2, column: 5, advice: 'Give the log a type.' };
+  const typeErrors = [
+    ...[3, 3, 4].map((line, i) => ({ ...at('a.ts', line, `symptom ${i}`), missingType })),
+    ...[at('a.ts', 8, 'Same.'), at('a.ts', 9, 'Same.'), at('b.ts', 1, 'Same.')],
+  ];
+  expect(remarkEntries(sampleReport({}), typeErrors, styleOf(plainTerminal))).toMatchObject([
+    { place: { file: 'a.ts', line: 2 }, text: 'Give the log a type. This also concerns lines 3 and 4.' },
+    { place: { file: 'a.ts', line: 8 }, text: 'Same. This also concerns line 9.' },
+    { place: { file: 'b.ts', line: 1 }, text: 'Same.' },
+  ]);
+});
+
+describe('problems in the source', () => {
+  const missing = ['a', 'b', 'c', 'd', 'e'].map((name) => missingFile(`${name}.ts`));
+  const broken = sampleReport(cannotRun, { problems: [...missing, unusable.clock] });
+
+  test('a student gets no score with them, but a report for points explains its score', () => {
+    expect(renderText(broken, plainTerminal)).not.toMatch(/points|Part [A-Z]/);
+    const official = { ...broken, seeds: { ...broken.seeds, kind: 'official' } } as const;
+    for (const report of [official, { ...broken, program: 'submissions/ada' }])
+      expect(renderText(report, plainTerminal)).toMatch(/0 of \d+ points.*Part A.* cannot run +0 of/s);
+  });
+
+  test('those that cost required points are listed first', () => {
+    expect(renderText(broken, plainTerminal)).toMatch(/lamport-clock.ts:7.*a\.ts/s);
+  });
+
+  test.each([[missing], [[unusable.physical]]])('those of a bonus part never displace a failure', (problems) => {
+    const endings = { ...halfWay, ...noBonus };
+    const report = sampleReport(endings, { problems });
+    expect(topicsOf(report)[0]).toEqual(topicsOf(sampleReport(halfWay))[0]);
+    const text = renderText(report, { ...plainTerminal, width: 120 });
+    expect(text.split('\n').filter((line) => line.includes(problems[0]!.file))).toEqual([
+      expect.stringMatching(/^Bonus part D cannot run: /),
+    ]);
+    const asked = { ...report, parts: report.parts.filter(({ bonus }) => bonus) };
+    expect(topicsOf(asked)).toMatchObject([{ kind: 'problems' }]);
+  });
 });
 
 test('warnings are on the first screen, brief when all passes, and complete in the other formats', async () => {
@@ -190,7 +238,8 @@ test('warnings are on the first screen, brief when all passes, and complete in t
   const passing = { ...sampleReport({}), warnings };
   const screen = renderText(failing, plainTerminal).split('\n').slice(0, 24).join(' ');
   expect(screen).toMatch(/a.ts:1:7 +trap<1>.*trap<2> +1 more warning: a.ts:3/);
-  expect(renderText(passing, plainTerminal)).toMatch(/cost nothing.*trap<1>.*2 more warnings/s);
+  expect(renderText(passing, plainTerminal)).toMatch(/Warnings +At a.ts:1, a.ts:2, a.ts:3\..*--verbose/s);
+  expect(renderText(passing, plainTerminal)).not.toContain('trap');
   expect(renderText(failing, { ...plainTerminal, verbose: true })).toContain('trap<3>');
   expect(JSON.parse(renderJson(failing)).warnings).toEqual(warnings);
   expect(await renderHtml(passing)).toMatch(/<noscript>.*a.ts:3:7\s+trap&[^;]+;3.*<.noscript>/s);

@@ -25,17 +25,19 @@ import {
   rerunCommand,
 } from './counterexample.ts';
 import { scoreSentences } from './deductions.ts';
-import { warningSection } from './diagnostics.ts';
+import { foldedWarningLines, warningSection } from './diagnostics.ts';
 import { firstSteps } from './first-steps.ts';
 import { clip, countRepeats, hang, padEnd } from './layout.ts';
 import { isWaiting, stepsDone } from './next-step.ts';
 import { openedRunLines, printedLines, undrawnLines } from './opened-run.ts';
 import { hasRules, overview, totalNotJudged } from './overview.ts';
+import { passedTestOf } from './passed-run.ts';
+import { showsOnlyProblems, sideProblemWords } from './problems.ts';
 import { plainPage, plural, type Standing, type Style, sanitised, styleOf, type TextOptions } from './style.ts';
 import { heading, summary } from './summary.ts';
 import type { ReportNotes } from './topic-entries.ts';
 import { type TopicOptions, topicLines } from './topic-lines.ts';
-import { failureOf, openRules, type Topic, topicsOf } from './topics.ts';
+import { failureOf, isDone, openRules, type Topic, topicsOf } from './topics.ts';
 import { isUntouched } from './unstarted.ts';
 
 export interface ReportTextOptions extends TextOptions, ReportNotes, Pick<TopicOptions, 'showsRun'> {
@@ -67,24 +69,28 @@ export function renderText(given: GradeReport, options: ReportTextOptions): stri
     return joinLines([
       ...firstSteps(report, style),
       ...openedLines(report, undefined, options, style),
-      ...warningSection(given, style),
+      ...(options.verbose ? warningSection(given, options.typeErrors ?? [], style) : foldedWarningLines(given, style)),
     ]);
   const topics = topicsOf(given, options.show);
   const named = topics.find((it) => failureOf(it) !== undefined && it.id === options.show);
   const isRunShown = report.run?.isNamed && report.run.test === options.show;
   const topic = isRunShown ? undefined : (named ?? topics[0]);
+  if (topic?.kind === 'problems' && showsOnlyProblems(report) && !options.verbose)
+    return joinLines([heading(report, style), '', ...topicLines(given, topic, options)]);
   const opened = openedLines(report, topic, options, style);
+  const aside = topic?.kind === 'problems' ? undefined : sideProblemWords(report);
   const unknown = `${sanitised(options.show, options.unicode)} is not among the failures of this run.`;
   const top = [
     heading(report, style),
     ...scoreLines(report, style),
+    ...(aside === undefined ? [] : hang('', aside, style.width)),
     ...(options.show === undefined || named || isRunShown ? [] : hang('', unknown, style.width)),
   ];
   const replay = topic?.kind === 'failure' ? replayLines(report, topic, options, style) : [];
   const points = options.verbose ? summary(report, style) : overview(report, topics.length === 0, style);
   // A topic has the most relevant warnings among its own lines.
-  const brief = topic === undefined ? warningSection(given, style) : [];
-  const warnings = options.verbose ? warningSection(given, style, Number.POSITIVE_INFINITY, options.typeErrors) : brief;
+  const brief = topic === undefined ? foldedWarningLines(given, style) : [];
+  const warnings = options.verbose ? warningSection(given, options.typeErrors ?? [], style) : brief;
   const bottom = [...warnings, ...points, '', ...closing(report, topic ?? topics[0], style)];
   const mainTopicLines = (showsRun: boolean) =>
     topic ? ['', ...topicLines(given, topic, { ...options, showsRun }), ...replay] : [];
@@ -164,7 +170,10 @@ function otherLines(report: GradeReport, first: Topic | undefined, most: number,
     return verdict === 'threw' ? 'exception' : '';
   };
   const untested = topics.flatMap((topic) => (topic.kind === 'open' ? openRules(topic.part) : []));
-  const remarks = rules.filter(({ id, verdict }) => verdict === 'remark' && rules.find((it) => it.id === id)?.of === 0);
+  const isRemark = ({ id, verdict }: (typeof rules)[number]) =>
+    verdict === 'remark' && rules.find((it) => it.id === id)?.of === 0;
+  // A remark costs nothing, so it waits until nothing else is left.
+  const remarks = style.verbose || isDone(report) ? rules.filter(isRemark) : [];
   const candidates: { id: string; verdict: Standing; kind: string; because: string | null }[] = [
     ...failures.map((failure) => ({ ...failure, kind: kindOf(failure.id, failure.verdict) })),
     ...untested.map((rule) => ({ ...rule, kind: 'untested' })),
@@ -250,17 +259,20 @@ function closing(report: GradeReport, topic: Topic | undefined, style: Style): s
   const { asked, seeds, lab } = report;
   const next = (label: string, text: string) => `${label.padEnd(22)} ${style.ink.cyan(text)}`;
   const isQuick = seeds.kind === 'quick' && asked.test === null;
-  const isDone = topic === undefined || (topic.part?.bonus === true && report.of > 0 && report.points === report.of);
+  const isFinished =
+    topic === undefined || (topic.part?.bonus === true && report.of > 0 && report.points === report.of);
   const full = gradeCommand(report, asked.part === null ? '--full' : `--part ${asked.part} --full`);
   // A student cannot repeat an official run, so its report has to explain the points at once.
   const explainsPoints =
     style.verbose || seeds.kind === 'official' || topic?.part === undefined || topic.kind === 'bonus';
   const sentences = [...(explainsPoints ? scoreSentences(report) : []), ...requestSentences(report)];
   const lines = sentences.flatMap((it) => hang('', it, style.width));
-  if (isQuick && isDone) lines.push(next('Before you hand in', full));
+  const passed = report.run?.isNamed ? undefined : passedTestOf(report);
+  if (passed !== undefined) lines.push(next('See a run that passed', gradeCommand(report, `--test ${passed}`)));
+  if (isQuick && isFinished) lines.push(next('Before you hand in', full));
   if (topic?.part === undefined || topic.kind === 'bonus' || seeds.kind === 'official') return lines;
   const points =
-    isWaiting(report, topic.part.id) && !isDone
+    isWaiting(report, topic.part.id) && !isFinished
       ? next('Your points so far', full)
       : next('Explain the points', repeatCommand(report, '--verbose'));
   const isRule = topic.kind === 'failure' && topic.failure.verdict === 'violated' && hasRules(topic.part);

@@ -35,8 +35,6 @@ export interface ReportNotes {
 }
 
 export interface TopicEntries {
-  /** A type error that explains the failure, and so comes before it. */
-  readonly typeError: Entry[];
   /** What is wrong or missing, and why. */
   readonly claim: Entry[];
   /** Advice, which follows the program's own output. */
@@ -45,7 +43,7 @@ export interface TopicEntries {
   readonly about: Entry[];
 }
 
-export const noEntries: TopicEntries = { typeError: [], claim: [], advice: [], about: [] };
+export const noEntries: TopicEntries = { claim: [], advice: [], about: [] };
 
 export const openedEntries = (run: OpenedRun): TopicEntries => ({
   ...noEntries,
@@ -74,33 +72,31 @@ export function topicEntries(
     case 'bonus':
       return { ...noEntries, claim: bonusEntries(report, topic.part) };
     case 'todo':
-      return { ...noEntries, claim: todoEntries(report, topic.part), advice: diagnose().others };
+      return { ...noEntries, claim: todoEntries(report, topic.part), advice: diagnose() };
     case 'open':
-      return { ...noEntries, claim: openEntries(report, topic.part), advice: diagnose('untested').others };
+      return { ...noEntries, claim: openEntries(report, topic.part), advice: diagnose('untested') };
     case 'next-step': {
       const { step } = topic;
       // A step that has not been written yet needs no other explanation.
-      const { cause, others } = diagnose(step.isAttempted ? step.failure : undefined);
+      const others = diagnose(step.isAttempted ? step.failure : undefined);
       return {
         ...noEntries,
-        typeError: cause,
         claim: stepEntries(report, step, engineNoteOf(step.check.id), others, { files, baselines: baselines[step.id] }),
       };
     }
     case 'failure': {
       const { id, verdict, because, where } = topic.failure;
-      const { cause, others } = diagnose(topic.failure);
+      const others = diagnose(topic.failure);
       const test = failedTestOf(report, topic.failure);
       if (test === undefined) {
         const claim = [...entry.sentence('Problem', because, verdict), ...entry.source('Where', where)];
-        return { ...noEntries, typeError: cause, claim, advice: others };
+        return { ...noEntries, claim, advice: others };
       }
       // Once the lesson is over, a step that breaks comes after the failures of its part.
       const step = nextStepOf(report, topic.part.id)?.id;
       const versions = { files, baselines: baselines[step ?? topic.part.id] };
       const lines = failureLines(test.counterexample, versions, step);
       return {
-        typeError: cause,
         claim: claimEntries(test.counterexample, verdict, engineNoteOf(id), id, lines),
         advice: [...others, ...causeEntries(test.counterexample)],
         about: aboutEntries(test),

@@ -14,11 +14,11 @@ import {
   runLines,
   stateLines,
 } from './counterexample.ts';
-import { warningSection } from './diagnostics.ts';
+import { foldedWarningLines } from './diagnostics.ts';
 import type { Entry } from './entries.ts';
 import { hang } from './layout.ts';
 import { stepWords } from './next-step.ts';
-import { cannotRunWords, problemSection } from './problems.ts';
+import { cannotRunWords, problemSection, problemsOf } from './problems.ts';
 import { type Style, sanitised, styleOf, type TextOptions } from './style.ts';
 import { type ReportNotes, RUN_LABEL, topicEntries } from './topic-entries.ts';
 import type { Topic } from './topics.ts';
@@ -38,25 +38,22 @@ const WELCOME =
 export function topicLines(given: GradeReport, givenTopic: Topic, options: TopicOptions): string[] {
   const style = { ...styleOf(options), ...(options.diagrams === false && { divider: '' }) };
   const folder = folderOfLines(given.lab.id, sanitised(given.program, options.unicode));
-  if (givenTopic.kind === 'problems') return problemSection(given.problems, cannotRunWords(given), folder, options);
+  if (givenTopic.kind === 'problems') return problemSection(problemsOf(given), cannotRunWords(given), folder, options);
   const report = sanitised(given, options.unicode);
   const topic = sanitised(givenTopic, options.unicode);
-  const { typeError, claim, advice, about } = topicEntries(report, topic, options, style);
+  const { claim, advice, about } = topicEntries(report, topic, options, style);
   const linesOf = (...entries: Entry[][]) => entryLines(entries.flat(), style, folder);
   const headerOf = (...words: string[]) => header([`Part ${topic.part.id}`, ...words].join(` ${style.dot} `), style);
   const welcome = isUntouched(report) ? ['', ...hang('', WELCOME, style.width)] : [];
-  const first =
-    typeError.length === 0 ? [] : [header(`Type error ${style.dot} fix this first`, style), ...linesOf(typeError), ''];
   switch (topic.kind) {
     case 'bonus':
-      return [headerOf('optional'), ...linesOf(claim), ...warningSection(given, style)];
+      return [headerOf('optional'), ...linesOf(claim), ...foldedWarningLines(given, style)];
     case 'todo':
       return [headerOf('still to do'), ...linesOf(claim), ...welcome, ...linesOf(advice)];
     case 'open':
       return [headerOf('untested'), ...linesOf(claim, advice)];
     case 'next-step':
       return [
-        ...first,
         stepHeader(topic, style),
         ...labelled(`Step ${topic.step.id}`, topic.step.title, style),
         ...linesOf(claim),
@@ -67,9 +64,8 @@ export function topicLines(given: GradeReport, givenTopic: Topic, options: Topic
       ];
     case 'failure': {
       const test = failedTestOf(report, topic.failure);
-      if (test === undefined) return [...first, headerOf(topic.id), ...linesOf(claim, advice)];
+      if (test === undefined) return [headerOf(topic.id), ...linesOf(claim, advice)];
       return [
-        ...first,
         counterexampleHeader(topic.failure, test, style),
         ...linesOf(claim, callEntries(test.counterexample.call), advice),
         '',

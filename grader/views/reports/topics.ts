@@ -5,6 +5,7 @@
 
 import type { Failure, GradeReport, NextStep, PartResult } from '../../grading/judge/report.ts';
 import { isWaiting, mayBeOtherDesign, nextStepOf, placeOfStep } from './next-step.ts';
+import { isBlocked, lacksOnlyOptionalFiles, problemsOf, showsOnlyProblems } from './problems.ts';
 import { standingOf } from './style.ts';
 import { isUnstarted, isUntouched, testsOfPart, todosOf } from './unstarted.ts';
 
@@ -27,11 +28,22 @@ export function failureOf(topic: Topic): Failure | undefined {
 }
 
 /**
- * The compile problems come first, and then the failures in the report's order.
+ * The failures are in the report's order. Compile problems precede them if they cost required points, and otherwise
+ * follow those that do.
  * `named`: the id of a failure that the reader has asked for, which is a topic even if its part waits.
  */
 export function topicsOf(report: GradeReport, named?: string): readonly Topic[] {
-  const [problem] = report.problems;
+  const [problem] = problemsOf(report);
+  const others = otherTopics(report, named);
+  if (problem === undefined || lacksOnlyOptionalFiles(report)) return others;
+  const topic = { kind: 'problems', id: 'problems', where: problem } as const;
+  if (showsOnlyProblems(report)) return [topic, ...others.filter(({ id }) => id === named)];
+  // The steps that cannot run have not been checked, so no later step is known to be the next.
+  if (isBlocked(report)) return [topic, ...others.filter((it) => it.kind !== 'next-step' || it.step.isAttempted)];
+  return others.toSpliced(others.findLastIndex(({ part }) => !part?.bonus) + 1, 0, topic);
+}
+
+function otherTopics(report: GradeReport, named: string | undefined): Topic[] {
   const topics = report.failures.flatMap((failure): Topic[] => {
     const { id, where, verdict } = failure;
     const part = report.parts.find((it) => it.id === failure.part);
@@ -52,8 +64,7 @@ export function topicsOf(report: GradeReport, named?: string): readonly Topic[] 
     const later = topics.findIndex((it) => it.part && it.part.id > part.id && (it.kind === 'todo' || it.part.bonus));
     topics.splice(later < 0 ? topics.length : later, 0, { kind, id: part.id, part });
   }
-  const all = withNextSteps(report, topics, named);
-  return problem === undefined ? all : [{ kind: 'problems', id: 'problems', where: problem }, ...all];
+  return withNextSteps(report, topics, named);
 }
 
 /**
@@ -68,14 +79,20 @@ function withNextSteps(report: GradeReport, others: readonly Topic[], named?: st
   for (const part of report.parts) {
     const step = nextStepOf(report, part.id);
     if (step === undefined) continue;
-    const isBlocked = report.nextSteps?.some((it) => it.part < part.id && !mayBeOtherDesign(report, it));
-    if (isUnstarted(report, part) && (isBlocked || !step.comesFirst)) continue;
+    const isTooEarly = report.nextSteps?.some((it) => it.part < part.id && !mayBeOtherDesign(report, it));
+    if (isUnstarted(report, part) && (isTooEarly || !step.comesFirst)) continue;
     const isBefore = ({ part: other }: Topic) =>
       other !== undefined && (other.id < part.id || (other.id === part.id && !step.comesFirst));
     const topic = { kind: 'next-step', id: step.id, part, step, where: placeOfStep(step) } as const;
     topics.splice(topics.findLastIndex(isBefore) + 1, 0, topic);
   }
   return topics;
+}
+
+/** Whether nothing is left but bonus parts that have not been started. */
+export function isDone(report: GradeReport): boolean {
+  const isOptional = ({ part }: Topic) => part?.bonus === true && report.unstarted.includes(part.id) && report.of > 0;
+  return topicsOf(report).every(isOptional);
 }
 
 /** The topic for a part that is missing points although none of its tests has a failure to show. */

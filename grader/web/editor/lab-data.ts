@@ -136,10 +136,13 @@ export type TypesQuestion =
   | { readonly kind: 'describe'; readonly file: string; readonly at: number; readonly completion?: string | undefined };
 
 const place = { file: Type.String(), line: Type.Integer(), column: Type.Integer() };
+const MissingType = Type.Object({ line: Type.Integer(), column: Type.Integer(), advice: Type.String() });
 
 /** `Diagnostics`, with the number of characters that each type error is about. */
 export const EditorDiagnostics = Type.Object({
-  typeErrors: Type.Array(Type.Object({ ...place, length: Type.Integer(), text: Type.String() })),
+  typeErrors: Type.Array(
+    Type.Object({ ...place, length: Type.Integer(), text: Type.String(), missingType: Type.Optional(MissingType) }),
+  ),
   warnings: Type.Array(Type.Object({ ...place, message: Type.String() })),
 });
 export type EditorDiagnostics = Static<typeof EditorDiagnostics>;

@@ -4,6 +4,7 @@
  */
 import * as ts from 'typescript6';
 import { warningsIn } from '../../grading/diagnostics/find-warnings.ts';
+import { missingTypeBehind } from '../../grading/diagnostics/missing-types.ts';
 import { positionOf } from '../../grading/diagnostics/syntax.ts';
 import { Types } from '../../grading/diagnostics/types.ts';
 import type { Files } from '../lab/page-data.ts';
@@ -61,12 +62,11 @@ function diagnose(folder: string, names: readonly string[]): EditorDiagnostics {
   return {
     typeErrors: files.flatMap(({ file, source }) =>
       [...whole.getSyntacticDiagnostics(source), ...whole.getSemanticDiagnostics(source)].map(
-        ({ start = 0, length = 0, messageText }) => ({
-          file,
-          ...positionOf(asVersion7(source), start),
-          length,
-          text: typeof messageText === 'string' ? messageText : messageText.messageText,
-        }),
+        ({ start = 0, length = 0, messageText }) => {
+          const text = typeof messageText === 'string' ? messageText : messageText.messageText;
+          const missingType = missingTypeBehind({ text, start, end: start + length }, asVersion7(source), types);
+          return { file, ...positionOf(asVersion7(source), start), length, text, ...(missingType && { missingType }) };
+        },
       ),
     ),
     warnings: files.flatMap(({ file, source }) => warningsIn(asVersion7(source), file, types)),

@@ -2,7 +2,7 @@
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
 import { handInFiles } from '#dev/lab-site';
-import { exampleFiles } from '#dev/warning-examples';
+import { exampleFiles, untypedProgram } from '#dev/warning-examples';
 import { diagnose } from '../../grading/diagnostics/type-checker.ts';
 import { labFolders } from '../../grading/loader/labs.ts';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
@@ -42,6 +42,15 @@ test('it gives the same warnings', async () => {
   const { warnings } = await diagnose('00-warm-up', { label: '', files }, courseRoot, new AbortController().signal);
   expect(warnings.length).toBeGreaterThan(50);
   expect(await diagnoseInWorker('00-warm-up', Object.fromEntries(files))).toMatchObject({ reply: { warnings } });
+});
+
+test('it finds the same missing types', async () => {
+  const files = new Map([['bank.ts', untypedProgram]]);
+  const found = await diagnose('00-warm-up', { label: '', files }, courseRoot, new AbortController().signal);
+  // The two versions list the members of a union in different orders.
+  const typeErrors = found.typeErrors.map(({ text, ...rest }) => rest);
+  expect(typeErrors.filter((it) => it.missingType).length).toBeGreaterThan(5);
+  expect(await diagnoseInWorker('00-warm-up', Object.fromEntries(files))).toMatchObject({ reply: { typeErrors } });
 });
 
 test.each(labFolders())('%s: it accepts the skeleton and the solution', async (lab) => {

@@ -7,6 +7,7 @@ import type { Diagnostics } from '../../grading/diagnostics/type-checker.ts';
 import type { GradeReport } from '../../grading/judge/report.ts';
 import { withWarnings } from '../../views/reports/diagnostics.ts';
 import { headlineOf } from '../../views/reports/headline.ts';
+import { isBlocked } from '../../views/reports/problems.ts';
 import { scoreWords } from '../../views/reports/text.ts';
 import type { Topic } from '../../views/reports/topics.ts';
 import { decodeBase64 } from '../page/base64.ts';
@@ -222,9 +223,10 @@ export class LabPage {
     this.draw();
   }
 
-  /** Shows this topic of the report with its run. */
+  /** Shows this topic of the report with its run, or the run that the report has of the test with this id. */
   choose(topic: string): void {
     this.panes.show('results');
+    if (this.report?.run?.isNamed && this.report.run.test === topic) return this.reportView.cards[0]?.showRun?.();
     this.reportView.choose(topic);
     this.reportView.cards.find(({ id }) => id === topic)?.showRun?.();
   }
@@ -421,7 +423,7 @@ export class LabPage {
       ? html`<progress aria-label="Tests" value=${done} max=${of}></progress>
           <button type="button" @click=${stop}>Stop</button>`
       : report &&
-        html`<b ?hidden=${report.problems.length > 0}>${this.staleness}${scoreWords(report)}
+        html`<b ?hidden=${isBlocked(report)}>${this.staleness}${scoreWords(report)}
             <small>Feedback, not your grade</small></b>
           <button type="button" @click=${() => this.showDetails()}>Details</button>
           <button type="button" title="Use every seed and schedule, as your teacher's grading does"

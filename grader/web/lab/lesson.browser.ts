@@ -3,9 +3,10 @@ import { html, nothing, render } from 'lit-html';
 import { keyed } from 'lit-html/directives/keyed.js';
 import { hintsOfStep } from '../../grading/course/lesson.ts';
 import { partOfStep } from '../../grading/course/lesson-steps.ts';
+import { passedTestOfStep } from '../../views/reports/passed-run.ts';
 import type { Topic } from '../../views/reports/topics.ts';
 import type { Hints } from '../report/report-host.ts';
-import type { Card, ReportView } from '../report/report-view.browser.ts';
+import { type Card, passedRunButton, type ReportView } from '../report/report-view.browser.ts';
 import { ErrorBoundary, prose } from '../report/words.browser.ts';
 import {
   anchorIn,
@@ -246,13 +247,16 @@ export class Lesson {
     const { reportView } = this.host;
     const showHint = () => this.article.querySelector('.hints > :last-child')?.scrollIntoView();
     const part = partOfStep(step.id);
-    return stepResult(step.id, this.host.results(), {
+    const results = this.host.results();
+    const passed = results.report && passedTestOfStep(results.report, step.id);
+    return stepResult(step.id, results, {
       card,
       isAssigned: isAssigned(this.data, step.id),
       gradeEverything: () => this.host.gradeEverything(),
       achievement: stepsIn(this.data, part).at(-1) === step ? this.host.achievementOf(part) : undefined,
       printed: reportView.printed(),
       hintButton: hints && reportView.hints.button(hints, showHint),
+      passedRunButton: passed && passedRunButton(() => reportView.openTest(passed)),
       nextLink: this.nextLink('Next'),
       linkTo,
     });

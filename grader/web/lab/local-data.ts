@@ -26,7 +26,7 @@ export type ServerEvent =
 
 /** What the page opens with, from the fragment of its URL. Default: the playground. */
 export interface Fragment {
-  /** The id of a topic of the report, to show with its run. The first grading then covers only `part` or `test`. */
+  /** The id of a topic or a passed test, to show with its run. The first grading then covers only `part` or `test`. */
   readonly topic?: string | undefined;
   readonly test?: string | undefined;
   /** Without a topic, the playground opens a world for this part, or this challenge. */

@@ -3,6 +3,7 @@
 import { partOfStep } from '../../grading/course/lesson-steps.ts';
 import type { GradeReport, PartResult } from '../../grading/judge/report.ts';
 import { isWaiting, nextStepOf } from '../../views/reports/next-step.ts';
+import { isBlocked } from '../../views/reports/problems.ts';
 import type { Request } from './page-data.ts';
 
 export interface LessonProgress {
@@ -21,8 +22,7 @@ export function progressAfter(before: LessonProgress, report: GradeReport, steps
     if (now !== undefined) done = [...done.filter((id) => partOfStep(id) !== part.id), ...now];
   }
   // A report skips the steps of a file that does not compile.
-  const reported =
-    report.problems.length === 0 ? report.nextSteps?.find(({ id }) => steps.includes(id))?.id : undefined;
+  const reported = isBlocked(report) ? undefined : report.nextSteps?.find(({ id }) => steps.includes(id))?.id;
   return { done, next: reported ?? steps.find((id) => !done.includes(id)) };
 }
 

@@ -3,6 +3,7 @@ import { html, nothing } from 'lit-html';
 import { partOfStep } from '../../grading/course/lesson-steps.ts';
 import type { GradeReport } from '../../grading/judge/report.ts';
 import { nextStepOf } from '../../views/reports/next-step.ts';
+import { partsThatCannotRun } from '../../views/reports/problems.ts';
 import type { Card } from '../report/report-view.browser.ts';
 import { prose } from '../report/words.browser.ts';
 import type { LessonProgress } from './progress.ts';
@@ -37,10 +38,12 @@ export const tickOf = (state: StepState) =>
 export function cardFor(step: string, { report, asked }: GradingState, cards: readonly Card[]): Card | undefined {
   const [first] = cards;
   if (report === undefined) return undefined;
-  if (first?.topic?.kind === 'problems') return first;
+  const problems = cards.find(({ topic }) => topic?.kind === 'problems');
+  const cannotRun = partsThatCannotRun(report).some(({ id }) => id === partOfStep(step));
+  if (problems !== undefined && (problems === first || cannotRun)) return problems;
   if (report.asked.test !== null) return asked?.test === report.asked.test && asked.screen === step ? first : undefined;
   const failed = cards
-    .filter(({ topic, standing }) => topic !== undefined && standing !== 'todo')
+    .filter(({ topic, standing }) => topic?.part !== undefined && standing !== 'todo')
     .filter(({ topic, id }) => topic?.kind !== 'next-step' || id <= step);
   return (
     failed.find(({ id }) => id === step) ??
@@ -59,6 +62,7 @@ interface Parts {
   /** Templates. */
   readonly printed: unknown;
   readonly hintButton: unknown;
+  readonly passedRunButton: unknown;
   readonly nextLink: unknown;
   readonly linkTo: (step: string) => unknown;
 }
@@ -91,7 +95,7 @@ export function stepResult(id: string, results: GradingState, parts: Parts) {
   }
   if (state === 'done') {
     const won = html`<p><b>Part ${partOfStep(id)} is done.</b> ${achievement}</p>${printed}`;
-    return box(state, `${id} works`, nextLink, achievement === undefined ? printed : won);
+    return box(state, `${id} works`, [parts.passedRunButton, nextLink], achievement === undefined ? printed : won);
   }
   if (onlyTest) return box(state, `The last grading ran only the test ${onlyTest}`, gradeButton, nothing);
   const first = report && nextStepOf(report, partOfStep(id));

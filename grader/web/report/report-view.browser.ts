@@ -3,15 +3,21 @@ import { html, nothing } from 'lit-html';
 import { repeat } from 'lit-html/directives/repeat.js';
 import type { Failure, GradeReport } from '../../grading/judge/report.ts';
 import { folderOfLines } from '../../views/reports/commands.ts';
-import { WARNINGS } from '../../views/reports/diagnostics.ts';
-import { entry } from '../../views/reports/entries.ts';
+import { remarkEntries, WARNINGS } from '../../views/reports/diagnostics.ts';
 import type { Run } from '../../views/reports/event-filter.ts';
 import { DEMONSTRATIONS, NOT_SHOWN } from '../../views/reports/experiments.ts';
-import { isDone, type TopicSummary, topicSummary } from '../../views/reports/headline.ts';
+import { type TopicSummary, topicSummary } from '../../views/reports/headline.ts';
 import { runOfTopic } from '../../views/reports/opened-run.ts';
-import { plural, sanitised } from '../../views/reports/style.ts';
+import { passedTestOf } from '../../views/reports/passed-run.ts';
+import {
+  isBlocked,
+  lacksOnlyOptionalFiles,
+  showsOnlyProblems,
+  sideProblemWords,
+} from '../../views/reports/problems.ts';
+import { plainPage, plural, sanitised, styleOf } from '../../views/reports/style.ts';
 import { demonstrationEntries, openedEntries, type TopicEntries } from '../../views/reports/topic-entries.ts';
-import { type Topic, topicsOf } from '../../views/reports/topics.ts';
+import { isDone, type Topic, topicsOf } from '../../views/reports/topics.ts';
 import { isUntouched } from '../../views/reports/unstarted.ts';
 import { HintLog } from './hints.browser.ts';
 import { measurements } from './measurements.browser.ts';
@@ -140,6 +146,13 @@ export class ReportView {
     return printedList(this.run, title, (event) => this.goTo(event));
   }
 
+  /** Asks the host for a run of this test or check, and turns to it when it arrives. */
+  openTest(test: string): void {
+    this.opening = test;
+    this.attempt(() => this.draw());
+    this.host.openTest?.(test);
+  }
+
   /** The host will not deliver the run that it was asked for. */
   cancel(): void {
     this.opening = undefined;
@@ -160,8 +173,8 @@ export class ReportView {
     const opened = openedTest(report);
     if (isAwaited || (opened !== undefined && opened !== (before && openedTest(before)))) this.wanted = OPENED;
     const isListed = itemsOf(report, this.wanted).some(({ id }) => id === this.wanted);
-    if (!isListed && report.problems.length === 0) this.wanted = undefined;
-    const isBroken = report.problems.length > 0 && report.sourceHash !== before?.sourceHash;
+    if (!isListed && !isBlocked(report)) this.wanted = undefined;
+    const isBroken = isBlocked(report) && report.sourceHash !== before?.sourceHash;
     this.chosen = isBroken && !isAwaited ? undefined : this.wanted;
   }
 
@@ -195,7 +208,7 @@ export class ReportView {
     const chosen = items.find((it) => it.id === id) ?? topics[0];
     const isLooking = this.lookFor(report, chosen?.topic);
     // Lines that were printed in another run could be confused with those of the chosen one.
-    const other = chosen?.run === undefined && !isLooking ? report.run : undefined;
+    const other = chosen?.run === undefined && !isLooking && !showsOnlyProblems(report) ? report.run : undefined;
     const run = chosen?.run ?? other;
     this.run = run;
     this.cards = items.map((it) => this.cardOf(shown, it));
@@ -205,19 +218,17 @@ export class ReportView {
         (it) => it.id,
         (it) => this.itemSection(it, it === chosen ? this.itemBody(shown, it, isLooking) : undefined),
       );
-    const openTest = (test: string) => {
-      this.opening = test;
-      this.attempt(() => this.draw());
-      this.host.openTest?.(test);
-    };
-    this.boundary.draw(html`${scoreBoard(report)}${greeting(report)}
+    const openTest = this.host.openTest && ((test: string) => this.openTest(test));
+    const whole =
+      () => html`${scoreBoard(report)}${missingFilesNote(report)}${greeting(report)}${passedRunOffer(report, openTest)}
       ${other && printedList(other, `Printed in the test ${other.test}`, (event) => this.goTo(event))}
       ${listOf(topics)}
       ${isUntouched(report) ? nothing : scoreNotes(report, context)}
       ${demonstrations.length === 0 ? nothing : html`<h2>${DEMONSTRATIONS}</h2>${listOf(demonstrations)}`}
-      ${diagnosticList(shown, chosen === undefined, context)}
-      ${measurements(report, context)}${ruleList(report)}${testList(report, this.host.openTest && openTest)}
-      <p class="opening" role="status">${this.opening === undefined ? nothing : `Running ${this.opening} …`}</p>`);
+      ${diagnosticList(shown, context)}
+      ${measurements(report, context)}${ruleList(report)}${testList(report, openTest)}
+      <p class="opening" role="status">${this.opening === undefined ? nothing : `Running ${this.opening} …`}</p>`;
+    this.boundary.draw(showsOnlyProblems(report) ? listOf(topics) : whole());
     if (run?.events.length) this.runView.show(run, context);
     else this.runView.clear(isLooking ? LOOKING : whyNoRun(report, chosen, this.host, this.isWaiting));
   }
@@ -331,15 +342,26 @@ function greeting(report: GradeReport) {
   return html`<p class="card won"><b>No test failed.</b> ${isComplete ? 'Well done!' : nothing}</p>`;
 }
 
+function passedRunOffer(report: GradeReport, open: ((test: string) => void) | undefined) {
+  const test = passedTestOf(report);
+  return test === undefined || open === undefined ? nothing : html`<p>${passedRunButton(() => open(String(test)))}</p>`;
+}
+
+export const passedRunButton = (open: () => void) =>
+  html`<button type="button" @click=${open}>Show a run that passed</button>`;
+
+/** Any other problem is an item of its own. */
+const missingFilesNote = (report: GradeReport) =>
+  lacksOnlyOptionalFiles(report) && report.problems.length > 0
+    ? html`<p class="quiet">${sideProblemWords(report)}</p>`
+    : nothing;
+
 /** Every warning and type error. A topic has only the most relevant ones. */
-function diagnosticList({ report, typeErrors = [] }: ShownReport, isOpen: boolean, context: LinkContext) {
-  const entries = [
-    ...(report.warnings ?? []).flatMap((it) => entry.source('Warning', it, it.message)),
-    ...typeErrors.flatMap((it) => entry.source('Type error', it, it.text)),
-  ];
+function diagnosticList({ report, typeErrors = [] }: ShownReport, context: LinkContext) {
+  const entries = remarkEntries(report, typeErrors, styleOf(plainPage));
   if (entries.length === 0) return nothing;
-  return html`<details class="section" ?open=${isOpen}>
-    <summary>${WARNINGS} <small>${plural(entries.length, 'place')}</small></summary>${entryList(entries, context)}
+  return html`<details class="section">
+    <summary>${WARNINGS} <small>${plural(entries.length, 'remark')}</small></summary>${entryList(entries, context)}
   </details>`;
 }
 

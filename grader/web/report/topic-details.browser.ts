@@ -7,7 +7,7 @@ import { failedTestOf, rerunCommand, setupWords } from '../../views/reports/coun
 import { type Entry, entry } from '../../views/reports/entries.ts';
 import type { Run } from '../../views/reports/event-filter.ts';
 import { runOfTopic } from '../../views/reports/opened-run.ts';
-import { inSourceOrder } from '../../views/reports/problems.ts';
+import { problemsOf } from '../../views/reports/problems.ts';
 import { plainPage, plural, styleOf } from '../../views/reports/style.ts';
 import { type TopicEntries, topicEntries } from '../../views/reports/topic-entries.ts';
 import type { Topic } from '../../views/reports/topics.ts';
@@ -22,7 +22,7 @@ const PROBLEMS_MAX = 10;
 /** `actions`: the buttons, which go between the advice and the small print. */
 export function topicDetails(shown: ShownReport, topic: Topic, actions: unknown, goTo: GoTo, context: LinkContext) {
   const { report } = shown;
-  if (topic.kind === 'problems') return problemList(report.problems, context);
+  if (topic.kind === 'problems') return problemList(problemsOf(report), context);
   const entries = topicEntries(report, topic, shown, styleOf(plainPage), 'JavaScript');
   const commands = topic.kind === 'failure' ? commandEntries(shown, topic.failure) : [];
   const all = { ...entries, about: [...entries.about, ...commands] };
@@ -37,16 +37,16 @@ export function topicDetails(shown: ShownReport, topic: Topic, actions: unknown,
 /** For the little room below a step: the reason and the program's prints come first, and there is no small print. */
 export function briefDetails(shown: ShownReport, topic: Topic, goTo: GoTo, context: LinkContext) {
   const { report } = shown;
-  if (topic.kind === 'problems') return problemList(report.problems, context);
-  const { typeError, claim, advice } = topicEntries(report, topic, shown, styleOf(plainPage), 'JavaScript');
+  if (topic.kind === 'problems') return problemList(problemsOf(report), context);
+  const { claim, advice } = topicEntries(report, topic, shown, styleOf(plainPage), 'JavaScript');
   const isReason = (it: Entry) => it.kind === 'sentence' && (it.verdict !== undefined || it.label === 'Instead');
   const others = claim.filter((it) => !isReason(it) && it.kind !== 'document');
-  const entries = { typeError, claim: claim.filter(isReason), advice: [...others, ...advice], about: [] };
+  const entries = { claim: claim.filter(isReason), advice: [...others, ...advice], about: [] };
   return explanation(entries, runOfTopic(report, topic), nothing, goTo, context, false);
 }
 
 export function explanation(
-  { typeError, claim, advice, about }: TopicEntries,
+  { claim, advice, about }: TopicEntries,
   run: Run | undefined,
   actions: unknown,
   goTo: GoTo,
@@ -54,10 +54,8 @@ export function explanation(
   hasFacts = true,
 ) {
   const failed = run && 'facts' in run ? run : undefined;
-  const first = html`<div class="card failed"><b>Fix this type error first</b>${entryList(typeError, context)}</div>`;
   const smallPrint = [...entry.sentence('Setup', run && setupWords(run)), ...about];
-  return html`${typeError.length === 0 ? nothing : first}
-    ${entryList(claim, context, typeError.length === 0)}
+  return html`${entryList(claim, context)}
     ${failed && hasFacts ? factList(failed, goTo) : nothing}
     ${failed && drawingOf(failed)}
     ${run && printedList(run, 'Printed', goTo)}
@@ -77,16 +75,14 @@ function commandEntries({ report, runsFolder }: ShownReport, failure: Failure): 
 }
 
 function problemList(problems: readonly Problem[], context: LinkContext) {
-  const items = inSourceOrder(problems)
-    .slice(0, PROBLEMS_MAX)
-    .map((it) => {
-      const code = listing(it.source.trim(), { firstLine: it.line });
-      return html`<div class="problem">
+  const items = problems.slice(0, PROBLEMS_MAX).map((it) => {
+    const code = listing(it.source.trim(), { firstLine: it.line });
+    return html`<div class="problem">
         <div>${placeLink(it, context)}<p class="verdict is-failed">${prose(it.text)}</p></div>
         ${it.source === '' ? nothing : clickable(code, it.file, context)}
         <p><b>Fix:</b> ${prose(it.fix)}</p>
       </div>`;
-    });
+  });
   const more = problems.length - PROBLEMS_MAX;
   return html`${items}${more > 0 ? html`<p>Fix these first. They hide ${plural(more, 'more problem')}.</p>` : nothing}`;
 }

@@ -81,23 +81,20 @@ function documentLink(path: string, { host, topic }: LinkContext) {
   return html`<a href=${href} target=${target} rel="noopener">${name}${section && `: ${section}`}</a>`;
 }
 
-/** `hasSource`: a place comes with its line of the program. */
-export function entryList(entries: readonly Entry[], context: LinkContext, hasSource = true) {
+export function entryList(entries: readonly Entry[], context: LinkContext) {
   const items = entries
     .filter(({ kind }) => kind !== 'command' || showsCommands(context))
-    .map(
-      (it) => html`${it.label === '' ? nothing : html`<dt>${it.label}</dt>`}${valueOfEntry(it, context, hasSource)}`,
-    );
+    .map((it) => html`${it.label === '' ? nothing : html`<dt>${it.label}</dt>`}${valueOfEntry(it, context)}`);
   return items.length === 0 ? nothing : html`<dl class="entries">${items}</dl>`;
 }
 
-function valueOfEntry(entry: Entry, context: LinkContext, hasSource: boolean) {
+function valueOfEntry(entry: Entry, context: LinkContext) {
   switch (entry.kind) {
     case 'sentence':
       return html`<dd class=${entry.verdict ? `verdict ${toneOf(entry.verdict)}` : nothing}>${prose(entry.text)}</dd>`;
     case 'source': {
       const { file, line } = entry.place;
-      const source = hasSource ? sourceOf(file, context) : undefined;
+      const source = sourceOf(file, context);
       // A todo's line says the same as its text.
       const code = source && line && entry.label !== 'Write' ? quotation(source, line, entry.ran) : undefined;
       return html`<dd>${placeLink(entry.place, context)}<p>${prose(entry.text ?? '')}</p></dd>

@@ -43,8 +43,11 @@ export function judgeLesson(
       nextSteps.push(nextStep(job, checks, failed, part, nextSteps, judge));
     const verdicts = tests.map(({ result }) => result.verdict);
     const works = isChecked || (verdicts.includes('passed') && !verdicts.includes('rejected'));
-    for (const { id } of stepsOf(checks))
-      steps.push({ id, bonus: part.bonus, isDone: failed === undefined ? works : id < failed.check.step.id });
+    for (const { id } of stepsOf(checks)) {
+      const isDone = failed === undefined ? works : id < failed.check.step.id;
+      const passed = checks.find(({ step, kind }) => step.id === id && kind === 'scenario');
+      steps.push({ id, bonus: part.bonus, isDone, ...(isDone && isChecked && passed && { passedCheck: passed.id }) });
+    }
   }
   const waiting = isQuick(job) ? waitingParts(job, suite, parts, judged, nextSteps) : [];
   return { nextSteps, lesson: { steps, waiting } };

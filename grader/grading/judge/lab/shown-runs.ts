@@ -47,7 +47,8 @@ export function withShownRuns(report: GradeReport, job: LabJob, suite: Suite, se
   const completed = { ...report, failures, ...(nextSteps && { nextSteps }) };
 
   const runnable = job.opensRun ? runnableTests(report, suite) : [];
-  const named = runnable.find(({ id }) => id === namedTest(report, job));
+  const passedChecks = job.opensRun ? (suite.stepChecks ?? []).filter(({ id }) => isPassedCheck(report, id)) : [];
+  const named = [...runnable, ...passedChecks].find(({ id }) => id === namedTest(report, job));
   const searched = job.test === undefined ? likelyToPrint(runnable, job) : [];
   if (named === undefined && searched.length === 0) return completed;
   const run = attempt((runner) => {
@@ -64,10 +65,14 @@ function runnableTests({ tests, nextSteps = [] }: GradeReport, suite: Suite): Te
     .flatMap(({ id }) => testsAndChecks(suite).find((test) => test.id === id) ?? []);
 }
 
-function namedTest({ failures, tests }: GradeReport, { show, test }: LabJob): string | undefined {
+const isPassedCheck = ({ lesson }: GradeReport, id: string): boolean =>
+  lesson?.steps.some(({ passedCheck }) => passedCheck === id) ?? false;
+
+function namedTest(report: GradeReport, { show, test }: LabJob): string | undefined {
+  const { failures, tests } = report;
   const shown = typeof show === 'object' ? show.id : undefined;
   if (failures.some(({ id }) => id === shown)) return undefined;
-  if (tests.some(({ id }) => id === shown)) return shown;
+  if (shown !== undefined && (tests.some(({ id }) => id === shown) || isPassedCheck(report, shown))) return shown;
   return failures.some(({ counterexample: it }) => it?.events.length || it?.call) ? undefined : test;
 }
 

@@ -41,7 +41,7 @@ export function describeEndless(
   const drawn = test.kind === 'storm' || test.kind === 'statistical-test';
   // The run was stopped in its last handler, which lacks some of its effects.
   const counted = last.slice(-COUNTED, -1);
-  const setup = setupOf(test, world);
+  const setup = setupOf(test, world, 'The run does not end.');
   const loop = loopIn(counted, setup.played);
   const until = loop[0] === undefined ? counted.length : counted.indexOf(loop[0].event) + 1;
   const events = counted.slice(0, until).slice(-SHOWN);
