@@ -84,7 +84,7 @@ test('edit, fail, hint, fix, pass, next lab; and after kill -9 it resumes', asyn
   await shows('Hint 1 of');
   pty.resize(100, 40);
   terminal.resize(100, 40);
-  await shows(/Part B +Ask again, report once +[✔✘?·]+ +\d+ of 50/);
+  await shows(/B ✘ \d+ of 50/);
   pty.write('t');
   await shows(/only [a-z]+-/);
   solve(root, LAB, ['client.ts']);

@@ -116,7 +116,7 @@ test('a student finishes lab 00, reloading midway, and `class` gives the zip the
   await typeOver(page, 'tiket', "this.output({ type: 'answered', id: message.id, ticket: message.ticket });");
   expect(await grade(page)).toContain('Next: B1');
   await result(page).getByText('A1 works').waitFor();
-  await result(page).getByRole('button', { name: 'Show a run that passed' }).click();
+  await result(page).getByRole('button', { name: 'See it run' }).click();
   await page.locator('#pane-run').getByText('answered').first().waitFor();
   await page.getByRole('tab', { name: 'Results' }).click();
   await page.getByRole('link', { name: 'Open the lesson' }).click();

@@ -106,9 +106,7 @@ export function stepTodosIn(files: ReadonlyMap<string, string>): StepTodo[] {
   return todos;
 }
 
-/**
- * For each todo in the source: its step, if it names one, and the number of the lab, if `withTodosOfLab` has added that.
- */
+/** For each todo in the source: its step, if it names one, and the lab's number, if `withTodosOfLab` has added it. */
 export const todoOwnersIn = (
   source: string,
 ): { readonly lab: string | undefined; readonly step: string | undefined }[] =>

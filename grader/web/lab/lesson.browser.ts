@@ -6,7 +6,7 @@ import { partOfStep } from '../../grading/course/lesson-steps.ts';
 import { passedTestOfStep } from '../../views/reports/passed-run.ts';
 import type { Topic } from '../../views/reports/topics.ts';
 import type { Hints } from '../report/report-host.ts';
-import { type Card, passedRunButton, type ReportView } from '../report/report-view.browser.ts';
+import type { Card, ReportView } from '../report/report-view.browser.ts';
 import { ErrorBoundary, prose } from '../report/words.browser.ts';
 import {
   anchorIn,
@@ -256,7 +256,8 @@ export class Lesson {
       achievement: stepsIn(this.data, part).at(-1) === step ? this.host.achievementOf(part) : undefined,
       printed: reportView.printed(),
       hintButton: hints && reportView.hints.button(hints, showHint),
-      passedRunButton: passed && passedRunButton(() => reportView.openTest(passed)),
+      passedRunButton:
+        passed && html`<button type="button" @click=${() => reportView.openTest(passed)}>See it run</button>`,
       nextLink: this.nextLink('Next'),
       linkTo,
     });

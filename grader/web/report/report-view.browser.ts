@@ -344,11 +344,9 @@ function greeting(report: GradeReport) {
 
 function passedRunOffer(report: GradeReport, open: ((test: string) => void) | undefined) {
   const test = passedTestOf(report);
-  return test === undefined || open === undefined ? nothing : html`<p>${passedRunButton(() => open(String(test)))}</p>`;
+  if (test === undefined || open === undefined) return nothing;
+  return html`<p><button type="button" @click=${() => open(String(test))}>Show a run that passed</button></p>`;
 }
-
-export const passedRunButton = (open: () => void) =>
-  html`<button type="button" @click=${open}>Show a run that passed</button>`;
 
 /** Any other problem is an item of its own. */
 const missingFilesNote = (report: GradeReport) =>
