@@ -116,8 +116,6 @@ test('a student finishes lab 00, reloading midway, and `class` gives the zip the
   await typeOver(page, 'tiket', "this.output({ type: 'answered', id: message.id, ticket: message.ticket });");
   expect(await grade(page)).toContain('Next: B1');
   await result(page).getByText('A1 works').waitFor();
-  await result(page).getByRole('button', { name: 'See it run' }).click();
-  await page.locator('#pane-run').getByText('answered').first().waitFor();
   await page.getByRole('tab', { name: 'Results' }).click();
   await page.getByRole('link', { name: 'Open the lesson' }).click();
   await isAt(page, 'B1');
@@ -415,4 +413,14 @@ test('the site has no solution and no unreleased lab, and hidden tests only if t
   await page.getByText('only the public tests').waitFor();
   await openFiles(page, solution);
   expect(await grade(page)).toContain('No test failed');
+});
+
+test('a step that works offers the run of its check', async () => {
+  const { page } = await visit();
+  await page.getByRole('link', { name: 'Start', exact: true }).click();
+  await typeOver(page, 'todo("A1', "this.output({ type: 'answered', id: message.id, ticket: message.ticket });");
+  await grade(page);
+  await result(page).getByRole('button', { name: 'See it run' }).click();
+  await page.locator('#pane-run').waitFor();
+  expect(await page.locator('#pane-run').textContent()).toContain('answered');
 });
