@@ -1,5 +1,4 @@
 /** What a report says about a topic, as labelled entries. A terminal shows them as lines, and a page as a list. */
-import type { RanFunction } from '../../engine/trace/events.ts';
 import type { Verdict } from '../../grading/judge/report.ts';
 
 /** A place in the program's source. Without a line, it is the whole file. */
@@ -37,8 +36,7 @@ export interface LinesEntry {
 /** An entry whose label is empty continues the one before it. */
 export type Entry = { readonly label: string } & (
   | { readonly kind: 'sentence'; readonly text: string; readonly verdict?: Verdict | undefined }
-  /** `ran`: the function at that place, which a page quotes with the lines that ran. */
-  | { readonly kind: 'source'; readonly place: Place; readonly text?: string | undefined; readonly ran?: RanFunction }
+  | { readonly kind: 'source'; readonly place: Place; readonly text?: string | undefined }
   | LinesEntry
   /** `path`: a Markdown file of the course, perhaps with a `#section`. */
   | { readonly kind: 'document'; readonly path: string }

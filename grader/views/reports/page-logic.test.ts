@@ -7,7 +7,6 @@ import type { HandlerEvent } from '../../engine/trace/events.ts';
 import type { OpenedRun } from '../../grading/judge/report.ts';
 import { renderHtml } from '../../web/report/html.ts';
 import { EventFilter } from './event-filter.ts';
-import { branchOf, methodsOf } from './handlers.ts';
 import { headlineOf } from './headline.ts';
 import { tokensOf } from './tokens.ts';
 
@@ -21,36 +20,6 @@ test('the tokens of any text add up to its lines', () => {
   );
 });
 
-const source = `export default class Server extends Node {
-  // onTimer(name) comes later
-  override onMessage(
-    from: NodeId,
-    message: Message,
-  ): void {
-    switch (message.type) {
-      case 'ping':
-      case "pong":
-        return this.answer(from, '}');
-      case 'stop':
-        if (this.isDone) this.answer(from, '');
-    }
-  }
-  private answer = (to: NodeId, text: string) => {
-    this.onTimer(text); /* } */
-  };
-  onTimer(name: string)
-  {
-  }
-}`;
-
-test('a method is found by its brackets, whatever its style, and whatever its strings and comments contain', () => {
-  expect(methodsOf(source)).toEqual([
-    { name: 'onMessage', first: 3, last: 14 },
-    { name: 'answer', first: 15, last: 17 },
-    { name: 'onTimer', first: 18, last: 20 },
-  ]);
-});
-
 const delivery = (n: number, type: string, more: Partial<HandlerEvent> = {}): HandlerEvent => ({
   kind: 'handler',
   n,
@@ -59,18 +28,6 @@ const delivery = (n: number, type: string, more: Partial<HandlerEvent> = {}): Ha
   cause: { kind: 'deliver', from: 'b', message: { type }, sent: 0 },
   effects: [],
   ...more,
-});
-
-test('a case leads to a method only if it is certain to call it', () => {
-  const branches = ['ping', 'pong', 'stop', 'other'].map((type) =>
-    branchOf(source, { name: 'onMessage', first: 3, last: 14 }, delivery(0, type)),
-  );
-  expect(branches.map((it) => it && [it.line, it.callee?.name])).toEqual([
-    [8, 'answer'],
-    [9, 'answer'],
-    [11, undefined],
-    undefined,
-  ]);
 });
 
 test('idle events are hidden once they are routine, and a filter finds what was printed', () => {

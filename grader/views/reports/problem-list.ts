@@ -4,7 +4,8 @@ import { harmless } from '../../engine/trace/text.ts';
 import type { Counterexample, GradeReport } from '../../grading/judge/report.ts';
 import type { Program } from '../../grading/loader/program.ts';
 import { showCommand, sourceFolder } from './commands.ts';
-import { filesOfNodes, handlerNames, methodsOf } from './handlers.ts';
+import { mainFunctionOf } from './executed.ts';
+import { filesOfNodes } from './handlers.ts';
 import { placeOfStep, stepWords } from './next-step.ts';
 import { scoreWords } from './text.ts';
 import { openRules, type Topic, topicsOf } from './topics.ts';
@@ -22,7 +23,7 @@ export function renderProblemList(report: GradeReport, files: Program['files']):
   const problemLine = ({ file, line, column = 1 }: Place, severity: string, message: string) =>
     harmless(`${folder}/${file}:${Math.max(1, line)}:${Math.max(1, column)}: ${severity}: ${message}`);
   // Only the first failure has a run. The others are usually its symptoms, so they are listed in the same file.
-  const [first] = report.failures.flatMap(({ counterexample }) => handlerOf(counterexample, files) ?? []);
+  const [first] = report.failures.flatMap(({ counterexample }) => handlerOf(counterexample) ?? []);
   const [anyFile = ''] = files.keys();
   const fallback = { file: first?.file ?? anyFile, line: 1 };
   const topicProblems = (topic: Topic): string[] => {
@@ -32,7 +33,7 @@ export function renderProblemList(report: GradeReport, files: Program['files']):
       case 'failure': {
         const { id, because, where, counterexample } = topic.failure;
         const message = `${where ? '' : `${id}: `}${because} To see why: ${showCommand(report, id)}`;
-        return [problemLine(where ?? handlerOf(counterexample, files) ?? fallback, 'error', message)];
+        return [problemLine(where ?? handlerOf(counterexample) ?? fallback, 'error', message)];
       }
       case 'next-step': {
         const { step } = topic;
@@ -57,7 +58,7 @@ export function renderProblemList(report: GradeReport, files: Program['files']):
 }
 
 /** A violation has no line, so this finds the last of the student's handlers that ran up to its facts. */
-function handlerOf(counterexample: Counterexample | null, files: Program['files']): Place | undefined {
+function handlerOf(counterexample: Counterexample | null): Place | undefined {
   const { events = [], facts = [] } = counterexample ?? {};
   const end = facts.at(-1)?.event ?? Number.POSITIVE_INFINITY;
   const ran = events.filter((it): it is HandlerEvent => it.kind === 'handler' && it.n <= end);
@@ -65,6 +66,6 @@ function handlerOf(counterexample: Counterexample | null, files: Program['files'
   const last = ran.findLast(({ node }) => fileOf.has(node));
   const file = last && fileOf.get(last.node);
   if (last === undefined || file === undefined) return undefined;
-  const handler = methodsOf(files.get(file) ?? '').find(({ name }) => name === handlerNames[last.cause.kind]);
-  return { file, line: handler?.first ?? 1 };
+  const main = mainFunctionOf(last);
+  return { file: main?.file ?? file, line: main?.from ?? 1 };
 }

@@ -5,6 +5,7 @@ import type { SoughtLab } from '../../grading/work/lab.ts';
 import type { Place } from '../lab/lab-page.browser.ts';
 import type { Files } from '../lab/page-data.ts';
 import { download } from '../page/download.browser.ts';
+import type { CodeMarks, CodeView } from '../report/code-view.ts';
 import { usableText, versionsInZip, type ZippedVersion, zipOf } from './archive.ts';
 import { Editor, type Types } from './editor.browser.ts';
 import { earlierLabOf, isOwnPath, type SiteLabData, soughtLabOf } from './lab-data.ts';
@@ -34,7 +35,7 @@ interface CodeHost {
   openOther(file: File): Promise<void>;
 }
 
-export class CodePane {
+export class CodePane implements CodeView {
   private readonly data: SiteLabData;
   private readonly work: Work;
   private readonly host: CodeHost;
@@ -85,6 +86,20 @@ export class CodePane {
   turnTo(file: string, line?: number): void {
     this.open(file);
     if (this.editor.file === file && line !== undefined) this.editor.reveal(line);
+  }
+
+  mark(marks: CodeMarks): void {
+    this.editor.mark(marks);
+  }
+
+  scrollTo({ file, line }: Place, isOutlined: boolean): void {
+    if (!this.names.includes(file)) return;
+    this.open(file);
+    this.editor.scrollTo(line, isOutlined);
+  }
+
+  focus(): void {
+    this.editor.focus();
   }
 
   say(...notices: string[]): void {

@@ -4,11 +4,21 @@ import { indentWithTab } from '@codemirror/commands';
 import { javascript } from '@codemirror/lang-javascript';
 import { HighlightStyle, syntaxHighlighting } from '@codemirror/language';
 import { type Diagnostic, linter } from '@codemirror/lint';
-import { EditorState, Prec, type Text, type Transaction } from '@codemirror/state';
-import { activateHover, closeHoverTooltips, EditorView, hoverTooltip, keymap, type Tooltip } from '@codemirror/view';
+import { EditorState, Prec, StateEffect, StateField, type Text, type Transaction } from '@codemirror/state';
+import {
+  activateHover,
+  closeHoverTooltips,
+  Decoration,
+  EditorView,
+  hoverTooltip,
+  keymap,
+  type Tooltip,
+} from '@codemirror/view';
 import { tags } from '@lezer/highlight';
 import { basicSetup } from 'codemirror';
 import { html, nothing, render } from 'lit-html';
+import { type CodeMarks, marksIn, noMarks, wantedOffset } from '../report/code-view.ts';
+import { markAttributes } from '../report/listing.browser.ts';
 import { prose } from '../report/words.browser.ts';
 import type { Completions, Description, EditorDiagnostics } from './lab-data.ts';
 
@@ -36,6 +46,36 @@ const colours = HighlightStyle.define([
 /** The line with this number, or the nearest one. */
 const nearestLine = (doc: Text, number: number) => doc.line(Math.max(1, Math.min(doc.lines, number)));
 
+const setMarks = StateEffect.define<CodeMarks>();
+const marksField = StateField.define<CodeMarks>({
+  create: () => noMarks,
+  update: (marks, { effects }) => effects.findLast((it) => it.is(setMarks))?.value ?? marks,
+});
+
+/** They are worked out from the graded text after every edit, so undoing an edit brings a mark back. */
+const markedLines = (file: string) =>
+  EditorView.decorations.compute(['doc', marksField], (state) => {
+    const ranges = marksIn(state.field(marksField), file, state.doc.toString()).map((it) =>
+      Decoration.line({ attributes: markAttributes(it) }).range(nearestLine(state.doc, it.line).from),
+    );
+    return Decoration.set(ranges, true);
+  });
+
+/** The offset of the line to outline, until the cursor moves or the text changes. */
+const setOutline = StateEffect.define<number | undefined>();
+const outlineField = StateField.define<number | undefined>({
+  create: () => undefined,
+  update(at, { effects, docChanged, selection }) {
+    const effect = effects.findLast((it) => it.is(setOutline));
+    if (effect !== undefined) return effect.value;
+    return docChanged || selection !== undefined ? undefined : at;
+  },
+  provide: (field) =>
+    EditorView.decorations.from(field, (at) =>
+      Decoration.set(at === undefined ? [] : [Decoration.line({ class: 'current' }).range(at)]),
+    ),
+});
+
 export class Editor {
   /** The file that is shown. */
   file = '';
@@ -44,6 +84,9 @@ export class Editor {
   private readonly states = new Map<string, EditorState>();
   private readonly types: Types;
   private readonly onEdit: (file: string, text: string) => void;
+  private marks = noMarks;
+  /** See `unsettle`. */
+  private isUnsettled = false;
 
   constructor(parent: HTMLElement, types: Types, onEdit: Editor['onEdit']) {
     this.view = new EditorView({ parent });
@@ -58,7 +101,35 @@ export class Editor {
     const known = this.states.get(file);
     this.file = file;
     this.view.setState(known?.doc.toString() === text ? known : this.createState(file, text, isReadOnly));
-    this.view.dispatch({ effects: EditorView.scrollIntoView(this.view.state.selection.main, { y: 'center' }) });
+    const scroll = EditorView.scrollIntoView(this.view.state.selection.main, { y: 'center' });
+    this.view.dispatch({ effects: [scroll, setMarks.of(this.marks), setOutline.of(undefined)] });
+    this.unsettle();
+  }
+
+  mark(marks: CodeMarks): void {
+    this.marks = marks;
+    this.view.dispatch({ effects: setMarks.of(marks) });
+  }
+
+  /** See `CodeView.scrollTo`. */
+  scrollTo(number: number, isOutlined: boolean): void {
+    const { view } = this;
+    const { from } = nearestLine(view.state.doc, number);
+    const { top, height } = view.scrollDOM.getBoundingClientRect();
+    const offset = this.isUnsettled ? -1 : view.documentTop + view.lineBlockAt(from).top - top;
+    const yMargin = wantedOffset(height === 0 ? -1 : offset, height);
+    view.dispatch({ effects: setOutline.of(isOutlined ? from : undefined) });
+    if (yMargin === undefined) return;
+    view.dispatch({ effects: EditorView.scrollIntoView(from, { y: 'start', yMargin }) });
+    this.unsettle();
+  }
+
+  /** CodeMirror scrolls only at the next frame, so until then it cannot say what will be in view. */
+  private unsettle(): void {
+    this.isUnsettled = true;
+    requestAnimationFrame(() => {
+      this.isUnsettled = false;
+    });
   }
 
   /** The line that the cursor is on, counted from 1. */
@@ -71,7 +142,8 @@ export class Editor {
   reveal(number: number): void {
     const line = nearestLine(this.view.state.doc, number);
     const anchor = line.from + Math.max(0, line.text.search(/\S/));
-    this.view.dispatch({ selection: { anchor }, effects: EditorView.scrollIntoView(anchor, { y: 'center' }) });
+    this.view.dispatch({ selection: { anchor } });
+    this.scrollTo(number, false);
   }
 
   focus(): void {
@@ -93,6 +165,9 @@ export class Editor {
         javascript({ typescript: true }),
         syntaxHighlighting(colours),
         EditorView.lineWrapping,
+        marksField,
+        markedLines(file),
+        outlineField,
         EditorState.readOnly.of(isReadOnly),
         EditorView.contentAttributes.of({
           'aria-label': `${file}. ${KEYS}`,

@@ -59,7 +59,7 @@ if (share !== undefined) work.replace(share.files, 'you opened a share');
 const tests = testsIdOf(data);
 /** Several times what a browser's storage holds, so no backup is larger. In bytes. */
 const OPENED_MAX = 50_000_000;
-const GRADE_KEY = /Mac|iPhone|iPad/.test(navigator.userAgent) ? '⌘S' : 'Ctrl+S';
+const MODIFIER = /Mac|iPhone|iPad/.test(navigator.userAgent) ? '⌘' : 'Ctrl+';
 
 /** The last grading, perhaps from an earlier visit. */
 let results = records.results;
@@ -84,6 +84,8 @@ const page = new LabPage(data, {
   reveal: (place) => code.reveal(place),
   files: () => work.files,
   turnTo: (file, line) => code.turnTo(file, line),
+  mark: (marks) => code.mark(marks),
+  scrollTo: (place, isOutlined) => code.scrollTo(place, isOutlined),
   onPlayground: updatePlayground,
   onResults: ({ report, engineNotes, files }, request, progress) =>
     saveResults({ report, engineNotes, files, request, tests }, progress),
@@ -223,8 +225,8 @@ function resume(): void {
   if (position === undefined || position.step !== step) return;
   // Not the playground, which would run the program.
   for (const pane of position.panes) if (['lesson', 'results', 'code', 'run'].includes(pane)) page.panes.show(pane);
-  code.turnTo(position.cursor.file, position.cursor.line);
   page.reportView.moveTo(position.report ?? {});
+  code.turnTo(position.cursor.file, position.cursor.line);
 }
 
 /** `files` and `testsId`: those that made the run. */
@@ -345,12 +347,35 @@ function menuGroups(): MenuGroup[] {
 function drawTools(): void {
   render(
     html`<button type="button" class="primary" aria-keyshortcuts="Control+S Meta+S" @click=${() => page.gradeAndShow()}
-        >Grade<kbd aria-hidden="true">${GRADE_KEY}</kbd></button>
+        >Grade<kbd aria-hidden="true">${MODIFIER}S</kbd></button>
       ${filesMenu(menuGroups)}`,
     page.panes.tools,
   );
 }
 
+function goToEditor(): void {
+  if (!page.panes.isVisible('code')) page.panes.show('code');
+  code.focus();
+}
+
+/** The first stop of the Tab key. The editor comes after every link of the lesson. */
+function addSkipLink(): void {
+  const holder = document.createElement('div');
+  document.querySelector('.bar')?.prepend(holder);
+  holder.className = 'skip';
+  render(
+    html`<button type="button" class="primary" aria-keyshortcuts="Control+E Meta+E" @click=${goToEditor}
+      >Go to the editor<kbd aria-hidden="true">${MODIFIER}E</kbd></button>`,
+    holder,
+  );
+}
+
+addEventListener('keydown', (event) => {
+  // On a Mac, the editor has its own use for Ctrl+E.
+  if (!(event.ctrlKey || event.metaKey) || event.key !== 'e' || event.defaultPrevented) return;
+  event.preventDefault();
+  goToEditor();
+});
 addEventListener('keydown', (event) => {
   if (!(event.ctrlKey || event.metaKey) || !['s', 'enter'].includes(event.key.toLowerCase())) return;
   event.preventDefault();
@@ -376,6 +401,7 @@ async function noticeCrash(): Promise<void> {
 
 followPastedLinks();
 drawTools();
+addSkipLink();
 if (isShared) void showShare();
 else {
   void noticeCrash();

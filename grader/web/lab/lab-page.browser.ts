@@ -5,6 +5,7 @@ import { hintsOf } from '../../grading/course/hints.ts';
 import { stepTodosIn } from '../../grading/course/lesson-steps.ts';
 import type { Diagnostics } from '../../grading/diagnostics/type-checker.ts';
 import type { GradeReport } from '../../grading/judge/report.ts';
+import { lineAfterEdits } from '../../views/reports/code-marks.ts';
 import { withWarnings } from '../../views/reports/diagnostics.ts';
 import { headlineOf } from '../../views/reports/headline.ts';
 import { scoreWords } from '../../views/reports/text.ts';
@@ -13,6 +14,7 @@ import { decodeBase64 } from '../page/base64.ts';
 import { Panes } from '../page/panes.browser.ts';
 import { runIn } from '../playground/inputs.ts';
 import { type PlaygroundOptions, PlaygroundView } from '../playground/page/playground.browser.ts';
+import type { CodeView } from '../report/code-view.ts';
 import type { Hints } from '../report/report-host.ts';
 import { ReportView } from '../report/report-view.browser.ts';
 import { prose } from '../report/words.browser.ts';
@@ -32,7 +34,7 @@ export interface Place {
 type Graded = Extract<Outcome, { kind: 'graded' }>;
 
 /** Where the program lives, and who grades it. */
-export interface Workspace extends Pick<PlaygroundOptions, 'code' | 'graphOf' | 'hasFiles' | 'shareRun'> {
+export interface Workspace extends CodeView, Pick<PlaygroundOptions, 'code' | 'graphOf' | 'hasFiles' | 'shareRun'> {
   /** A request with `show` is about the program of the last report. Once `signal` is aborted, the result is ignored. */
   grade(request: Request, signal: AbortSignal, onProgress: (tests: TestsDone) => void): Promise<Outcome>;
   /** The type errors and warnings of files that were graded, unless they come with the report. */
@@ -57,9 +59,6 @@ export interface Workspace extends Pick<PlaygroundOptions, 'code' | 'graphOf' | 
   readonly welcome: string;
 }
 
-/** From this width of the window, in pixels, the code and the run start side by side. */
-const THREE_COLUMNS = 1280;
-
 export class LabPage {
   readonly panes = new Panes(() => this.onPanes());
   /** Undefined if the lab runs no nodes. */
@@ -80,6 +79,8 @@ export class LabPage {
   private askedByLesson: GradingState['asked'];
   private failedBefore: Request['failedBefore'];
   private report: GradeReport | undefined;
+  /** The program that the report is about. */
+  private graded: Files = {};
   /** Why the last grading gave no report. */
   private failure: string | undefined;
   /** How often the program has changed: by now, and by the time that the last report was asked for. */
@@ -97,7 +98,8 @@ export class LabPage {
     this.lead.className = 'lead';
     this.footer.className = 'status';
     panes.element('results').append(this.lead, results);
-    panes.offerBeside('code', 'Beside the code', innerWidth >= THREE_COLUMNS ? ['run'] : []);
+    panes.offerBeside('code', 'Beside the code');
+    panes.keepAbove('code', 'run');
     document.querySelector('.shell')?.append(this.footer);
     const links = {
       openSource: (place: Place) => this.openSource(place),
@@ -111,12 +113,18 @@ export class LabPage {
     this.playground?.setVisible(false);
     this.reportView = new ReportView(results, panes.element('run'), {
       ...links,
+      openSource: (place) => this.openSource(this.afterEdits(place)),
+      scrollCode: (place, isOutlined) => workspace.scrollTo(this.afterEdits(place), isOutlined),
+      onEvent: () => this.markCode(),
       revealRun: () => panes.show('run'),
       showFailure: (failure) => this.showRun(failure),
       openTest: (test) => this.showRun(test),
       hintsFor: (topic) => this.hintsFor(topic),
       share: workspace.shareReport,
-      onChange: () => this.lesson?.draw(),
+      onChange: () => {
+        this.lesson?.draw();
+        this.markCode();
+      },
       ...(hasPlayground && { continueFrom: ({ base64 }, event) => this.continueFrom(base64, event) }),
     });
     this.draw();
@@ -143,6 +151,7 @@ export class LabPage {
       reveal: () => this.panes.show('lesson'),
       onScreen: (screen) => {
         this.turnToCode();
+        this.markCode();
         this.workspace.onStep?.(screen);
       },
     });
@@ -214,6 +223,32 @@ export class LabPage {
     const { step, card } = this.lesson ?? {};
     const isInStep = step !== undefined && (card !== undefined || standing !== 'failed');
     if (request.isFull || !(isInStep || standing === 'todo')) this.panes.prepare('results');
+    if (report !== undefined) this.openFailure();
+  }
+
+  /** Turns to the first line of the failure that is in view, unless the student has typed since it was graded. */
+  openFailure(): void {
+    const item = this.itemInView();
+    const place = this.reportView.firstLine(item);
+    if (place === undefined) return;
+    if (item === undefined) this.reportView.revealChosen();
+    if (this.staleness === undefined) this.workspace.turnTo(place.file, place.line);
+  }
+
+  /** What the lesson shows below its step. Undefined if the results are in front, where it is the expanded item. */
+  private itemInView() {
+    return this.panes.selected.includes('lesson') ? (this.lesson?.card ?? {}) : undefined;
+  }
+
+  private markCode(): void {
+    if (this.report === undefined) return;
+    this.workspace.mark({ lines: this.reportView.marks(this.itemInView()), graded: this.graded });
+  }
+
+  /** Where a line of the graded program is now. */
+  private afterEdits({ file, line }: Place): Place {
+    const [graded, now] = [this.graded[file], this.workspace.files()[file]];
+    return { file, line: typeof graded === 'string' && now !== undefined ? lineAfterEdits(line, graded, now) : line };
   }
 
   /** Says why the page cannot grade. */
@@ -260,6 +295,7 @@ export class LabPage {
     const { report } = outcome;
     const before = this.progress;
     this.report = report;
+    this.graded = outcome.files;
     this.request = request;
     if (request.isFull) this.failedBefore = failedBeforeIn(report);
     this.progress = progressAfter(before, report, this.lesson?.steps ?? []);
@@ -276,7 +312,8 @@ export class LabPage {
     const { request } = command;
     if (request.test === undefined) {
       await this.grade(request);
-      return this.panes.show('results');
+      this.panes.show('results');
+      return this.openFailure();
     }
     this.askedByLesson = { test: request.test, screen: this.lesson?.screen };
     const report = await this.grade(request);
@@ -304,6 +341,7 @@ export class LabPage {
   }
 
   private onPanes(): void {
+    this.markCode();
     const isVisible = this.playground !== undefined && this.panes.isVisible('playground');
     this.playground?.setVisible(isVisible);
     if (!isVisible) return;
@@ -364,6 +402,7 @@ export class LabPage {
     const isInView = step === this.lesson?.screen && this.panes.isVisible('lesson');
     this.panes.show(step === undefined || isInView ? 'results' : 'lesson');
     if (step !== undefined) this.lesson?.goTo(step);
+    this.openFailure();
   }
 
   /** What precedes the score if the report is out of date. */

@@ -1,9 +1,8 @@
 /** The script of a lab's page on the student's own machine. */
-import { html, render } from 'lit-html';
 import { unpoolBaselines } from '../../grading/work/text-pool.ts';
 import { pageData } from '../page/panes.browser.ts';
-import { listing } from '../report/listing.browser.ts';
-import { LabPage, type Place } from './lab-page.browser.ts';
+import { ListingPane } from '../report/listing-pane.browser.ts';
+import { LabPage } from './lab-page.browser.ts';
 import { lessonDataPath } from './lesson-data.ts';
 import type { Fragment, LocalData, ServedOutcome, ServerEvent } from './local-data.ts';
 import type { Files, TestsDone } from './page-data.ts';
@@ -11,7 +10,6 @@ import type { Files, TestsDone } from './page-data.ts';
 const data = pageData<LocalData>();
 const wanted: Fragment = Object.fromEntries(new URLSearchParams(location.hash.slice(1)));
 let files: Files = {};
-let openPlace: Partial<Place> = {};
 let onProgress = (_tests: TestsDone) => {};
 
 async function fetchFromServer(path: string, options?: RequestInit): Promise<Response> {
@@ -34,31 +32,12 @@ const page = new LabPage(data, {
     return outcome.kind === 'graded' ? { ...outcome, baselines: unpoolBaselines(outcome.baselines) } : outcome;
   },
   files: () => files,
-  reveal: ({ file, line }) => turnTo(file, line),
-  turnTo,
+  reveal: ({ file, line }) => code.turnTo(file, line),
+  turnTo: (file, line) => code.turnTo(file, line),
+  mark: (marks) => code.mark(marks),
+  scrollTo: (place, isOutlined) => code.scrollTo(place, isOutlined),
 });
-
-function turnTo(file: string, line?: number): void {
-  showCode(line === undefined ? { file } : { file, line });
-  page.panes.element('code').querySelector(`[data-line="${line}"]`)?.scrollIntoView({ block: 'center' });
-}
-
-function showCode(place: Partial<Place>): void {
-  openPlace = place;
-  const names = Object.keys(files);
-  const file = names.find((name) => name === place.file) ?? names[0] ?? '';
-  const button = (name: string) =>
-    html`<button type="button" aria-pressed=${name === file} @click=${() => showCode({ file: name })}>${name}</button>`;
-  render(
-    html`<div class="code-pane">
-      <div class="files" role="group" aria-label="Files">${names.map(button)}
-        <small>Edit these files in your own editor.</small></div>
-      <div class="source" tabindex="0" role="group" aria-label=${file}
-        >${listing(files[file] ?? '', { marked: place.line === undefined ? [] : [place.line] })}</div>
-    </div>`,
-    page.panes.element('code'),
-  );
-}
+const code = new ListingPane(page.panes.element('code'), 'Edit these files in your own editor.');
 
 /** The lesson is fetched separately, because the kit has to render it first. */
 async function loadLesson(): Promise<void> {
@@ -81,7 +60,7 @@ async function onEvent(event: ServerEvent): Promise<void> {
   const isEdit = Object.keys(files).length > 0; // the first event only delivers the files
   if (isEdit) page.markStale();
   files = event.files;
-  showCode(openPlace.file === undefined ? {} : { file: openPlace.file });
+  code.setFiles(files);
   if (!isEdit) page.turnToCode(); // the lesson may have arrived first
   page.playground?.setProgram(event.program);
   const show = topic;
@@ -89,6 +68,7 @@ async function onEvent(event: ServerEvent): Promise<void> {
   const report = await page.grade(show === undefined ? {} : { part: wanted.part, test: wanted.test, show });
   await lessonLoaded;
   if (isEdit || wanted.step === undefined) page.resume();
+  if (report !== undefined) page.openFailure();
   // This comes last, because turning to a step may hide the run.
   if (report !== undefined && show !== undefined) page.choose(show);
 }

@@ -54,7 +54,7 @@ const SITE = 'site/';
 /** Builds the page's own files, once per process. Call it early, so that it overlaps with other work. */
 export const pageAssets = () =>
   Promise.all([
-    bundle(new URL('./local.css', import.meta.url)),
+    bundle(new URL('./lab-page.css', import.meta.url)),
     bundle(new URL('./local.browser.ts', import.meta.url)),
   ]);
 

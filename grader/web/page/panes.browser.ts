@@ -15,6 +15,8 @@ export class Panes {
   private readonly onChange: () => void;
   /** See `offerBeside`. `beside`: the panes that it stays beside. */
   private companion: { readonly id: string; readonly button: HTMLElement; readonly beside: Set<string> } | undefined;
+  /** See `keepAbove`. */
+  private stacked: { readonly upper: string; readonly lower: string } | undefined;
   /** The selected pane of the right side. */
   private right = '';
 
@@ -35,10 +37,10 @@ export class Panes {
     addEventListener('resize', onChange);
   }
 
-  /** Adds a button that keeps this pane of the right side in view beside the others. It starts on for `panes`. */
-  offerBeside(id: string, label: string, panes: readonly string[]): void {
+  /** Adds a button that keeps this pane of the right side in view beside the others. */
+  offerBeside(id: string, label: string): void {
     const button = Object.assign(document.createElement('button'), { type: 'button', textContent: label });
-    const beside = new Set(panes);
+    const beside = new Set<string>();
     button.className = 'beside';
     button.addEventListener('click', () => {
       if (!beside.delete(this.right)) beside.add(this.right);
@@ -48,6 +50,12 @@ export class Panes {
     addSplitter(this.main, 'middle', 'Width of the middle pane');
     this.companion = { id, button, beside };
     this.placeCompanion();
+  }
+
+  /** Whenever `lower` is selected, it opens below `upper`, which so keeps its place and width. Both are on the right. */
+  keepAbove(upper: string, lower: string): void {
+    addSplitter(this.main, 'upper', 'Height of the upper pane', 'height');
+    this.stacked = { upper, lower };
   }
 
   element(id: string): HTMLElement {
@@ -89,13 +97,21 @@ export class Panes {
     this.main.dataset.front = side;
     if (side === 'right') this.right = paneIdOf(chosen);
     this.placeCompanion();
+    this.placeUpper();
+  }
+
+  private placeUpper(): void {
+    if (this.stacked === undefined) return;
+    const { upper, lower } = this.stacked;
+    this.element(upper).classList.toggle('upper', this.right === lower);
+    if (this.right === lower) this.element(upper).hidden = false;
   }
 
   private placeCompanion(): void {
     if (this.companion === undefined) return;
     const { id, button, beside } = this.companion;
     const isBeside = beside.has(this.right);
-    button.hidden = this.right === id;
+    button.hidden = this.right === id || this.right === this.stacked?.lower;
     button.ariaPressed = String(isBeside);
     this.element(id).classList.toggle('middle', isBeside);
     this.element(id).hidden = this.right !== id && !isBeside;

@@ -29,8 +29,11 @@ async function reportPage(
   const content =
     `${paragraphs && `<div class="report-view"><div class="card lead">${paragraphs}</div></div>`}` +
     `<div id="results"></div><noscript><pre class="text-report">${escaped(text)}</pre></noscript>`;
+  const { files } = data.kind === 'report' ? data.shown : data;
+  const code = { id: 'code', title: 'Code', side: 'right' } as const;
   const body = shellOf(`<h1>${escaped(title)}</h1>`, [
     { id: 'results', title: data.kind === 'report' ? 'Results' : 'Result', side: 'left', content },
+    ...(files === undefined ? [] : [code]),
     { id: 'run', title: 'Run', side: 'right' },
   ]);
   const [style, script] = await Promise.all([

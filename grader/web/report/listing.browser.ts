@@ -1,41 +1,37 @@
 /** Source code with colours and line numbers. Its styles are in `viewer.css`. */
 import { html, nothing, type TemplateResult } from 'lit-html';
+import type { LineMark } from '../../views/reports/code-marks.ts';
 import { type Token, tokensOf } from '../../views/reports/tokens.ts';
 
 interface ListingOptions {
   /** Default: 1. */
   readonly firstLine?: number;
-  /** The numbers of the lines to highlight. */
-  readonly marked?: readonly number[];
-  /** The numbers of the lines that ran, which get a bar in the margin. Default: not known. */
-  readonly ran?: readonly number[] | undefined;
+  readonly marks?: readonly LineMark[];
+  /** The number of the line that the reader has gone to. */
+  readonly current?: number | undefined;
 }
 
+/** How a marked line looks, in a listing and in the editor. A style sheet draws `data-value` beside it. */
+export const markAttributes = ({ hasRun, isCited, text }: LineMark) => ({
+  class: [...(hasRun ? ['ran'] : []), ...(isCited ? ['cited'] : [])].join(' '),
+  ...(text !== '' && { 'data-value': text }),
+});
+
 /** Each line has its number in `data-line`. Long lines wrap. */
-export function listing(text: string, { firstLine = 1, marked = [], ran }: ListingOptions = {}): TemplateResult {
+export function listing(text: string, { firstLine = 1, marks = [], current }: ListingOptions = {}): TemplateResult {
+  const marked = new Map(marks.map((it) => [it.line, markAttributes(it)]));
   const lines = tokensOf(text.replace(/\r?\n$/, '')).map((tokens, place) => {
     const number = firstLine + place;
-    const hasRun = ran?.includes(number) ?? false;
-    const kind = `line${marked.includes(number) ? ' marked' : ''}${hasRun ? ' ran' : ''}`;
+    const mark = marked.get(number);
     // What wraps is indented a little more than the start of its line.
     const indent = Math.max(0, tokens[0]?.text.search(/[^ ]|$/) ?? 0) + 2;
-    const code = html`<code style="--indent:${indent}ch">${tokens.map(coloured)}</code>`;
-    return html`<div class=${kind} data-line=${number} title=${hasRun ? 'This line ran' : nothing}>${code}</div>`;
+    return html`<div class="line ${mark?.class} ${number === current ? 'current' : ''}" data-line=${number}><code
+      style="--indent:${indent}ch" data-value=${mark?.['data-value'] ?? nothing}>${tokens.map(coloured)}</code></div>`;
   });
   return html`<div class="listing">${lines}</div>`;
 }
 
 const coloured = ({ kind, text }: Token) => (kind === 'plain' ? text : html`<span class="code-${kind}">${text}</span>`);
 
-/** The lines from `first` to `last` of a file, without the indentation that they share. */
-export function excerptListing(
-  source: string,
-  first: number,
-  last: number,
-  marked: readonly number[] = [],
-  ran?: readonly number[],
-) {
-  const lines = source.split(/\r?\n/).slice(first - 1, last);
-  const indent = Math.min(...lines.filter((line) => line.trim() !== '').map((line) => line.search(/\S/)));
-  return listing(lines.map((line) => line.slice(indent)).join('\n'), { firstLine: first, marked, ran });
-}
+/** One line of code, without a number. */
+export const colouredLine = (text: string) => tokensOf(text).flat().map(coloured);

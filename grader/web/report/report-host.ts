@@ -1,4 +1,5 @@
 /** What a `ReportView` is given, and what it may ask of the page around it. */
+import type { SourceLine } from '../../engine/trace/provenance.ts';
 import type { GradeReport } from '../../grading/judge/report.ts';
 import type { ReportNotes } from '../../views/reports/topic-entries.ts';
 import type { Topic } from '../../views/reports/topics.ts';
@@ -35,12 +36,17 @@ export interface ReportHost {
   showFailure?(id: string): void;
   /** Asks for a report whose `run` is a run of this test, with `isNamed` set. */
   openTest?(id: string): void;
-  openSource?(place: { file: string; line: number }): void;
+  /** The reader has followed a link to this line of the graded text. */
+  openSource?(place: SourceLine): void;
+  /** The reader has turned to an event or a failure, whose code is at this line. See `CodeView.scrollTo`. */
+  scrollCode?(place: SourceLine, isOutlined: boolean): void;
+  /** The Run pane shows another event, so the view's `marks` may have changed. */
+  onEvent?(): void;
   /** The URL of a document such as `labs/01-lamport-clock/spec.md#one-holder`. `topic`: the one that refers to it. */
   hrefOf?(path: string, topic?: Topic): string | undefined;
   /** They are revealed one at a time. */
   hintsFor?(topic: Topic): Hints;
-  /** The view's `cards`, `hints` or `printed` may have changed. */
+  /** The view's `cards`, `hints`, `marks` or `printed` may have changed. */
   onChange?(): void;
   /** Offers to show the run that is on screen to somebody else. */
   share?: (() => void) | undefined;

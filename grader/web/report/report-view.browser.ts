@@ -1,10 +1,12 @@
 /** A report in a page. It fills the Results pane, and shows the run of the chosen item in the Run pane. */
 import { html, nothing } from 'lit-html';
 import { repeat } from 'lit-html/directives/repeat.js';
+import type { SourceLine } from '../../engine/trace/provenance.ts';
 import type { Failure, GradeReport } from '../../grading/judge/report.ts';
+import { codeMarks, type LineMark } from '../../views/reports/code-marks.ts';
 import { folderOfLines } from '../../views/reports/commands.ts';
 import { WARNINGS } from '../../views/reports/diagnostics.ts';
-import { entry } from '../../views/reports/entries.ts';
+import { entry, type ShownLine } from '../../views/reports/entries.ts';
 import type { Run } from '../../views/reports/event-filter.ts';
 import { DEMONSTRATIONS, NOT_SHOWN } from '../../views/reports/experiments.ts';
 import { isDone, type TopicSummary, topicSummary } from '../../views/reports/headline.ts';
@@ -19,8 +21,18 @@ import { ruleList, scoreBoard, scoreNotes, testList } from './points.browser.ts'
 import type { ReportHost, ShownReport } from './report-host.ts';
 import { printedList } from './run-summary.browser.ts';
 import { RunView } from './run-view.browser.ts';
-import { briefDetails, explanation, topicDetails } from './topic-details.browser.ts';
-import { ErrorBoundary, entryList, type LinkContext, markOf, prose, toneOf } from './words.browser.ts';
+import { briefDetails, explanation, linesOfTopic, topicDetails } from './topic-details.browser.ts';
+import {
+  checkedMarks,
+  checkedPlace,
+  ErrorBoundary,
+  entryList,
+  type GoTo,
+  type LinkContext,
+  markOf,
+  prose,
+  toneOf,
+} from './words.browser.ts';
 
 /** Something that the reader can choose: a topic, the run that was asked for, or a demonstration. */
 interface Item extends TopicSummary {
@@ -70,6 +82,8 @@ export class ReportView {
   private opening: string | undefined;
   /** The run that goes with the chosen item. */
   private run: Run | undefined;
+  /** The item that is expanded. */
+  private item: Item | undefined;
 
   /** Takes over the children of both elements. */
   constructor(results: HTMLElement, run: HTMLElement, host: ReportHost) {
@@ -85,6 +99,7 @@ export class ReportView {
       this.shown = undefined;
       this.cards = [];
       this.run = undefined;
+      this.item = undefined;
       // A worker's message can hold more than JSON can, such as something that lit-html would take for a template.
       const { files, ...data }: ShownReport = JSON.parse(JSON.stringify({ ...given, baselines: undefined }));
       this.shown = { ...sanitised(data, true), files, baselines: given.baselines };
@@ -106,6 +121,28 @@ export class ReportView {
   choose(topicId: string): void {
     this.isWaiting = false;
     this.expand(topicId);
+    const place = this.firstLine();
+    if (place !== undefined) this.host.scrollCode?.(place, false);
+  }
+
+  /** The marks for the code: those of the chosen event once the reader has seen it, and until then those of `item`. */
+  marks(item: Pick<Item, 'topic'> | undefined = this.item): readonly LineMark[] {
+    return this.runView.marks ?? checkedMarks(codeMarks(this.linesOf(item)));
+  }
+
+  /** The line at which to open the code for an item. Default: the one that is expanded. */
+  firstLine(item: Pick<Item, 'topic'> | undefined = this.item): SourceLine | undefined {
+    const [first] = this.linesOf(item);
+    return first && checkedPlace(first);
+  }
+
+  private linesOf(item: Pick<Item, 'topic'> | undefined): readonly ShownLine[] {
+    const { shown } = this;
+    let lines: readonly ShownLine[] = [];
+    this.boundary.attempt(() => {
+      if (shown && item?.topic) lines = linesOfTopic(shown, item.topic);
+    });
+    return lines;
   }
 
   private expand(topicId: string): void {
@@ -180,8 +217,10 @@ export class ReportView {
     };
   }
 
-  private revealChosen(): void {
-    this.boundary.element.querySelector('.item.chosen > h3')?.scrollIntoView({ block: 'nearest' });
+  /** Scrolls as little as it takes to show the expanded item from its heading to its lines. */
+  revealChosen(): void {
+    for (const part of ['.shown-lines', '> h3'])
+      this.boundary.element.querySelector(`.item.chosen ${part}`)?.scrollIntoView({ block: 'nearest' });
   }
 
   private draw(): void {
@@ -198,6 +237,7 @@ export class ReportView {
     const other = chosen?.run === undefined && !isLooking ? report.run : undefined;
     const run = chosen?.run ?? other;
     this.run = run;
+    this.item = chosen;
     this.cards = items.map((it) => this.cardOf(shown, it));
     const listOf = (some: readonly Item[]) =>
       repeat(
@@ -218,7 +258,7 @@ export class ReportView {
       ${diagnosticList(shown, chosen === undefined, context)}
       ${measurements(report, context)}${ruleList(report)}${testList(report, this.host.openTest && openTest)}
       <p class="opening" role="status">${this.opening === undefined ? nothing : `Running ${this.opening} …`}</p>`);
-    if (run?.events.length) this.runView.show(run, context);
+    if (run?.events.length) this.runView.show(run, context, run === other ? [] : this.linesOf(chosen));
     else this.runView.clear(isLooking ? LOOKING : whyNoRun(report, chosen, this.host, this.isWaiting));
   }
 
@@ -235,9 +275,9 @@ export class ReportView {
   }
 
   /** Default: the event that is chosen already. */
-  private goTo(event?: number): void {
+  private goTo(event?: number, place?: SourceLine): void {
     this.host.revealRun();
-    this.runView.goTo(event);
+    this.runView.goTo(event, place);
   }
 
   private itemSection({ id, standing, title, text, topic }: Item, body: unknown) {
@@ -256,9 +296,10 @@ export class ReportView {
   private cardOf(shown: ShownReport, { run, entries, ...item }: Item): Card {
     const { id, topic } = item;
     const context = this.linkContext();
-    const goTo = (event?: number) => {
-      this.choose(id);
-      this.goTo(event);
+    const goTo = (event?: number, place?: SourceLine) => {
+      this.isWaiting = false;
+      this.expand(id);
+      this.goTo(event, place);
     };
     const hasRun = Boolean(run?.events.length) || (topic?.kind === 'failure' && lacksRun(shown.report, topic.failure));
     return {
@@ -273,7 +314,7 @@ export class ReportView {
 
   private itemBody(shown: ShownReport, { run, topic, entries }: Item, isLooking: boolean) {
     const context = { ...this.linkContext(), topic };
-    const goTo = (event: number) => this.goTo(event);
+    const goTo: GoTo = (event, place) => this.goTo(event, place);
     const hints = topic && this.host.hintsFor?.(topic);
     const runButton = html`<button type="button" class="primary" @click=${() => this.goTo()}>
       Step through the run

@@ -9,10 +9,7 @@ import { factsOf, type Run } from '../../views/reports/event-filter.ts';
 import { plainPage, plural, styleOf } from '../../views/reports/style.ts';
 import { endRows, roundCaption, waitCaptions } from '../../views/reports/wait-words.ts';
 import { markBadge } from './event-details.browser.ts';
-import { entryList, type LinkContext, prose } from './words.browser.ts';
-
-/** Goes to an event of the run, in the Run pane. */
-export type GoTo = (event: number) => void;
+import { entryList, type GoTo, type LinkContext, prose } from './words.browser.ts';
 
 export function factList(run: Run, goTo: GoTo) {
   if (run.events.length === 0) return nothing;

@@ -2,15 +2,18 @@
 import { html, nothing } from 'lit-html';
 import { live } from 'lit-html/directives/live.js';
 import type { TraceEvent } from '../../engine/trace/events.ts';
+import type { SourceLine } from '../../engine/trace/provenance.ts';
 import type { Counterexample } from '../../grading/judge/report.ts';
+import { codeMarks, type LineMark, placeOfEvent } from '../../views/reports/code-marks.ts';
+import type { ShownLine } from '../../views/reports/entries.ts';
 import { EventFilter, type Filter, type Run, type Scope } from '../../views/reports/event-filter.ts';
 import { namedIn } from '../../views/reports/named.ts';
 import { count, plural } from '../../views/reports/style.ts';
 import { spaceTimeOf } from '../../views/viewer/space-time.ts';
 import { DiagramView } from '../page/diagram.browser.ts';
 import { arrowSteps, legendOf } from '../page/stepper.browser.ts';
-import { eventAccount, fieldsAfter, handlerSource, marksOf, stateAfter } from './event-details.browser.ts';
-import { ErrorBoundary, type LinkContext } from './words.browser.ts';
+import { eventAccount, fieldsAfter, marksOf, stateAfter } from './event-details.browser.ts';
+import { checkedMarks, checkedPlace, ErrorBoundary, type GoTo, type LinkContext } from './words.browser.ts';
 
 const scopeWords: Record<Scope, readonly [name: string, meaning: string]> = {
   key: ['Key events', 'The events that explain the failure, and the faults'],
@@ -25,6 +28,8 @@ const CHARACTERS_PER_100_PIXELS = 26;
 /** A run, and where the reader is in it. */
 interface Reading {
   readonly run: Run;
+  /** The lines that the report points to. */
+  lines: readonly ShownLine[];
   readonly filters: EventFilter;
   filter: Filter;
   /** The events that pass the filter, one for each row of the diagram. */
@@ -33,17 +38,19 @@ interface Reading {
   diagram?: DiagramView;
   /** The limit with which the diagram's rows were built, in characters. */
   textMax?: number;
+  /** See `RunView.marks`. */
+  marks?: readonly LineMark[];
 }
 
 export class RunView {
   private readonly boundary: ErrorBoundary;
-  private readonly sizes = new ResizeObserver(() => this.attempt(() => this.fit()));
+  private readonly sizes = new ResizeObserver(() => this.attempt(() => this.onResize()));
   /** The branches of the tree of fields that the reader has opened. */
   private readonly expanded = new Set<string>();
   private context: LinkContext;
   private reading: Reading | undefined;
-  /** The line of the handler to scroll to. */
-  private line: number | undefined;
+  /** Whether the pane was in view when it was last fitted. */
+  private wasVisible = false;
 
   constructor(pane: HTMLElement, context: LinkContext) {
     this.boundary = new ErrorBoundary(pane, 'run-view');
@@ -57,13 +64,21 @@ export class RunView {
     this.attempt(() => this.boundary.draw(html`<p class="empty">${why}</p>`));
   }
 
-  /** The run must have events. If it is the same as before, the reader keeps their place. */
-  show(run: Run, context: LinkContext): void {
-    this.context = context;
+  /**
+   * The run must have events. If it is the same as before, the reader keeps their place. `lines`: those that the report
+   * points to.
+   */
+  show(run: Run, context: LinkContext, lines: readonly ShownLine[]): void {
+    // The paths of the files would make the list of effects hard to read.
+    this.context = { ...context, folder: '' };
     this.attempt(() => {
-      if (this.reading && isSame(this.reading.run, run)) return this.draw(this.reading);
+      if (this.reading && isSame(this.reading.run, run)) {
+        this.reading.lines = lines;
+        this.draw(this.reading);
+        return this.mark(this.reading);
+      }
       const filters = new EventFilter(run);
-      this.reading = { run, filters, filter: filters.initial, events: [], row: 0 };
+      this.reading = { run, lines, filters, filter: filters.initial, events: [], row: 0 };
       this.refilter(this.reading, {}, 'ending' in run ? firstPrinted(run) : openingOf(run));
     });
   }
@@ -73,20 +88,57 @@ export class RunView {
     return this.reading?.events[this.reading.row]?.n;
   }
 
-  /** Goes to an event, and widens the filter if that hides it. The arrow keys then step on from there. */
-  goTo(event?: number): void {
+  /** The marks for the code. Undefined until the reader has seen the run, and so knows which event they are about. */
+  get marks(): readonly LineMark[] | undefined {
+    return this.reading?.marks;
+  }
+
+  /**
+   * Goes to an event, and widens the filter if that hides it. The arrow keys then step on from there. `place`: the line
+   * to show. Default: the event's handler.
+   */
+  goTo(event?: number, place?: SourceLine): void {
     const { reading } = this;
     if (reading === undefined) return;
     this.attempt(() => {
       this.part('.scroller').focus({ preventScroll: true });
-      if (event === undefined) return;
       // The pane may have appeared just now, before the observer has noticed.
       this.fit();
-      const has = (events: readonly TraceEvent[]) => events.some(({ n }) => n === event);
-      if (has(reading.events)) return this.go(reading, nearest(reading.events, event));
-      const [scope = 'all'] = [...reading.filters.scopes].find(([, events]) => has(events)) ?? [];
-      this.refilter(reading, { scope, node: '', text: '' }, event);
+      if (event !== undefined) this.select(reading, event);
+      this.scrollCode(reading, place);
     });
+  }
+
+  private select(reading: Reading, event: number): void {
+    const has = (events: readonly TraceEvent[]) => events.some(({ n }) => n === event);
+    if (has(reading.events)) return this.go(reading, nearest(reading.events, event));
+    const [scope = 'all'] = [...reading.filters.scopes].find(([, events]) => has(events)) ?? [];
+    this.refilter(reading, { scope, node: '', text: '' }, event);
+  }
+
+  /** Something that the reader does. Only that moves the code, because they may be typing when a new run arrives. */
+  private act(reading: Reading, work: () => void): void {
+    this.attempt(() => {
+      work();
+      this.scrollCode(reading);
+    });
+  }
+
+  private scrollCode({ events, row, lines }: Reading, wanted?: SourceLine): void {
+    const event = events[row];
+    const place = wanted ?? (event && placeOfEvent(lines, event));
+    if (place !== undefined && this.isVisible)
+      this.context.host.scrollCode?.(checkedPlace(place), wanted !== undefined);
+  }
+
+  private mark(reading: Reading): void {
+    if (!this.isVisible && reading.marks === undefined) return;
+    reading.marks = checkedMarks(codeMarks(reading.lines, reading.events[reading.row]));
+    this.context.host.onEvent?.();
+  }
+
+  private get isVisible(): boolean {
+    return this.boundary.element.offsetWidth > 0;
   }
 
   private attempt(work: () => void): void {
@@ -134,6 +186,7 @@ export class RunView {
     if (this.accountWidth() !== width) this.draw(reading);
     this.reveal(reading);
     reading.diagram?.choose(reading.row);
+    this.mark(reading);
   }
 
   /** A hidden pane has no width. It is fitted when it appears. */
@@ -152,9 +205,17 @@ export class RunView {
     return CHARACTERS_PER_100_PIXELS * Math.max(3, Math.round(this.part('.scroller').clientWidth / 100));
   }
 
+  private onResize(): void {
+    const hasAppeared = this.isVisible && !this.wasVisible;
+    this.fit();
+    if (hasAppeared && this.reading) this.scrollCode(this.reading);
+  }
+
   private fit(): void {
     const { reading } = this;
-    if (reading?.diagram === undefined || this.boundary.element.offsetWidth === 0) return;
+    this.wasVisible = this.isVisible;
+    if (reading?.diagram === undefined || !this.isVisible) return;
+    if (reading.marks === undefined) this.mark(reading);
     if (reading.textMax !== this.textMax()) return this.refilter(reading, {});
     this.draw(reading);
     reading.diagram.fit(this.room());
@@ -163,7 +224,7 @@ export class RunView {
     reading.diagram.draw();
   }
 
-  /** Scrolls to the chosen row, and to the line of the handler that matters. */
+  /** Scrolls to the chosen row. */
   private reveal({ diagram, row, events }: Reading): void {
     if (diagram === undefined || events.length === 0) return;
     const scroller = this.part('.scroller');
@@ -176,15 +237,7 @@ export class RunView {
     const most = diagram.topOf(row) - top;
     scroller.scrollTop += Math.min(most, Math.max(least, above < 0 ? above : Math.max(0, below)));
 
-    for (const selector of ['.details', '.account']) this.part(selector).scrollTop = 0;
-    const code = this.boundary.element.querySelector('.handler');
-    if (code === null) return;
-    code.scrollTop = 0;
-    const line = code.querySelector('.line.marked') ?? code.querySelector(`[data-line="${Number(this.line)}"]`);
-    const offset = (line?.getBoundingClientRect().top ?? 0) - code.getBoundingClientRect().top;
-    // The first line of a method goes right below its heading, and any other line has a few more above it.
-    const lead = line?.previousElementSibling ? code.clientHeight / 3 : (code.querySelector('h3')?.offsetHeight ?? 0);
-    if (line !== null && offset > code.clientHeight / 2) code.scrollTop = offset - lead;
+    this.part('.account').scrollTop = 0;
   }
 
   private draw(reading: Reading): void {
@@ -194,9 +247,10 @@ export class RunView {
       if (step === undefined || event.altKey) return;
       event.preventDefault();
       event.stopPropagation(); // the playground has a use for the arrow keys too
-      this.attempt(() => this.go(reading, reading.row + step));
+      this.act(reading, () => this.go(reading, reading.row + step));
     };
-    const onClick = ({ clientY }: MouseEvent) => this.attempt(() => this.go(reading, diagram?.rowAt(clientY) ?? 0));
+    const onClick = ({ clientY }: MouseEvent) =>
+      this.act(reading, () => this.go(reading, diagram?.rowAt(clientY) ?? 0));
     this.boundary.draw(html`${this.filterBar(reading)}
       <div class="scroller" tabindex="0" role="group" aria-label="Diagram. The arrow keys choose an event."
         @keydown=${onKey} @scroll=${() => this.attempt(() => reading.diagram?.draw())}>
@@ -209,7 +263,7 @@ export class RunView {
 
   private filterBar(reading: Reading) {
     const { run, filters, filter } = reading;
-    const change = (to: Partial<Filter>) => this.attempt(() => this.refilter(reading, to));
+    const change = (to: Partial<Filter>) => this.act(reading, () => this.refilter(reading, to));
     const scopes = [...filters.scopes].map(([scope, events]) => {
       const [name, meaning] = scopeWords[scope];
       return html`<button type="button" aria-pressed=${scope === filter.scope} title=${meaning}
@@ -230,7 +284,7 @@ export class RunView {
 
   private noMatch(reading: Reading) {
     const matches = reading.filters.apply({ ...reading.filter, scope: 'all' }).length;
-    const widen = () => this.attempt(() => this.refilter(reading, { scope: 'all' }));
+    const widen = () => this.act(reading, () => this.refilter(reading, { scope: 'all' }));
     const offer = html`<button type="button" @click=${widen}>Search all events</button>`;
     return html`<p class="empty" role="status">None of these events matches. ${matches > 0 ? offer : nothing}</p>`;
   }
@@ -240,9 +294,8 @@ export class RunView {
     const event = events[row];
     if (diagram === undefined || event === undefined) return nothing;
     const { context } = this;
-    const go = (to: number) => this.attempt(() => this.go(reading, to));
-    const handler = handlerSource(run, event, context);
-    this.line = handler?.line;
+    const go = (to: number) => this.act(reading, () => this.go(reading, to));
+    const goTo: GoTo = (to, place) => this.goTo(to, place);
     const { transcript } = run;
     const play = () =>
       context.host.continueFrom?.(
@@ -262,16 +315,13 @@ export class RunView {
         ${canPlay ? html`<button type="button" @click=${play}>Continue in the playground</button>` : nothing}
         ${context.host.share && html`<button type="button" @click=${context.host.share}>Share</button>`}
       </div>
-      <div class="details">
-        <section class="account" tabindex="0" aria-label="The chosen event">
-          ${eventAccount(run, event, diagram.run.rows[row]?.ms ?? '', context)}
-          <div class="states">
-            <div>${stateAfter(run, event, diagram.run, row, this.accountWidth())}</div>
-            <div>${fieldsAfter(run, event, this.expanded)}</div>
-          </div>
-        </section>
-        ${handler && html`<section class="handler" tabindex="0" aria-label="Handler">${handler.content}</section>`}
-      </div>`;
+      <section class="account" tabindex="0" aria-label="The chosen event">
+        ${eventAccount(run, event, diagram.run.rows[row]?.ms ?? '', goTo, context)}
+        <div class="states">
+          <div>${stateAfter(run, event, diagram.run, row, this.accountWidth())}</div>
+          <div>${fieldsAfter(run, event, this.expanded, goTo)}</div>
+        </div>
+      </section>`;
   }
 }
 

@@ -2,28 +2,49 @@
 import { html, nothing } from 'lit-html';
 import type { Failure } from '../../grading/judge/report.ts';
 import type { Problem } from '../../grading/loader/program.ts';
+import { shownLinesIn } from '../../views/reports/code-marks.ts';
 import { failureCommand, quoted, transcriptPath } from '../../views/reports/commands.ts';
 import { failedTestOf, rerunCommand, setupWords } from '../../views/reports/counterexample.ts';
-import { type Entry, entry } from '../../views/reports/entries.ts';
+import { type Entry, entry, type Place, type ShownLine } from '../../views/reports/entries.ts';
 import type { Run } from '../../views/reports/event-filter.ts';
 import { runOfTopic } from '../../views/reports/opened-run.ts';
 import { inSourceOrder } from '../../views/reports/problems.ts';
 import { plainPage, plural, styleOf } from '../../views/reports/style.ts';
 import { type TopicEntries, topicEntries } from '../../views/reports/topic-entries.ts';
-import type { Topic } from '../../views/reports/topics.ts';
+import { failureOf, type Topic } from '../../views/reports/topics.ts';
 import { listing } from './listing.browser.ts';
 import type { ShownReport } from './report-host.ts';
-import { drawingOf, factList, type GoTo, printedList, waitSummary } from './run-summary.browser.ts';
-import { clickable, entryList, type LinkContext, placeLink, prose } from './words.browser.ts';
+import { drawingOf, factList, printedList, waitSummary } from './run-summary.browser.ts';
+import { clickable, entryList, type GoTo, type LinkContext, placeLink, prose } from './words.browser.ts';
 
 /** Later problems are often caused by the first ones. */
 const PROBLEMS_MAX = 10;
+
+/** A page draws a topic again at every keystroke, and ranking its lines compares whole programs. */
+const knownEntries = new WeakMap<ShownReport, Map<string, TopicEntries>>();
+
+function entriesOf(shown: ShownReport, topic: Exclude<Topic, { kind: 'problems' }>): TopicEntries {
+  const known = knownEntries.get(shown) ?? new Map<string, TopicEntries>();
+  const key = `${topic.kind} ${topic.id}`;
+  const entries = known.get(key) ?? topicEntries(shown.report, topic, shown, styleOf(plainPage), 'JavaScript');
+  knownEntries.set(shown, known.set(key, entries));
+  return entries;
+}
+
+/** The lines of the program that a topic points to, the most important first. */
+export function linesOfTopic(shown: ShownReport, topic: Topic): ShownLine[] {
+  const bare = ({ file, line }: Place) => (line ? [{ file, line, text: '' }] : []);
+  if (topic.kind === 'problems') return inSourceOrder(shown.report.problems).slice(0, 1).flatMap(bare);
+  const lines = shownLinesIn(entriesOf(shown, topic).claim);
+  const failure = failureOf(topic);
+  return lines.length > 0 || !failure?.where || failure.verdict === 'todo' ? lines : bare(failure.where);
+}
 
 /** `actions`: the buttons, which go between the advice and the small print. */
 export function topicDetails(shown: ShownReport, topic: Topic, actions: unknown, goTo: GoTo, context: LinkContext) {
   const { report } = shown;
   if (topic.kind === 'problems') return problemList(report.problems, context);
-  const entries = topicEntries(report, topic, shown, styleOf(plainPage), 'JavaScript');
+  const entries = entriesOf(shown, topic);
   const commands = topic.kind === 'failure' ? commandEntries(shown, topic.failure) : [];
   const all = { ...entries, about: [...entries.about, ...commands] };
   // A failure without a run may still have a drawing.
@@ -34,12 +55,13 @@ export function topicDetails(shown: ShownReport, topic: Topic, actions: unknown,
   return explanation(all, run, actions, goTo, context, hasFacts);
 }
 
-/** For the little room below a step: the reason and the program's prints come first, and there is no small print. */
+/** For the little room below a step: the reason, its lines and the prints come first. There is no small print. */
 export function briefDetails(shown: ShownReport, topic: Topic, goTo: GoTo, context: LinkContext) {
   const { report } = shown;
   if (topic.kind === 'problems') return problemList(report.problems, context);
-  const { typeError, claim, advice } = topicEntries(report, topic, shown, styleOf(plainPage), 'JavaScript');
-  const isReason = (it: Entry) => it.kind === 'sentence' && (it.verdict !== undefined || it.label === 'Instead');
+  const { typeError, claim, advice } = entriesOf(shown, topic);
+  const isReason = (it: Entry) =>
+    it.kind === 'lines' || (it.kind === 'sentence' && (it.verdict !== undefined || it.label === 'Instead'));
   const others = claim.filter((it) => !isReason(it) && it.kind !== 'document');
   const entries = { typeError, claim: claim.filter(isReason), advice: [...others, ...advice], about: [] };
   return explanation(entries, runOfTopic(report, topic), nothing, goTo, context, false);
@@ -57,7 +79,7 @@ export function explanation(
   const first = html`<div class="card failed"><b>Fix this type error first</b>${entryList(typeError, context)}</div>`;
   const smallPrint = [...entry.sentence('Setup', run && setupWords(run)), ...about];
   return html`${typeError.length === 0 ? nothing : first}
-    ${entryList(claim, context, typeError.length === 0)}
+    ${entryList(claim, { ...context, goTo: run?.events.length ? goTo : undefined }, typeError.length === 0)}
     ${failed && hasFacts ? factList(failed, goTo) : nothing}
     ${failed && drawingOf(failed)}
     ${run && printedList(run, 'Printed', goTo)}

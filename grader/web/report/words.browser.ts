@@ -1,13 +1,17 @@
 /** The small pieces that a report's page is made of: sentences, links, entries and marks. */
 import { html, nothing, render, type TemplateResult } from 'lit-html';
-import type { RanFunction } from '../../engine/trace/events.ts';
+import type { SourceLine } from '../../engine/trace/provenance.ts';
+import type { LineMark } from '../../views/reports/code-marks.ts';
 import { sentenceMax } from '../../views/reports/counterexample.ts';
-import { type Entry, type Place, placeText } from '../../views/reports/entries.ts';
+import { type Entry, type Place, placeText, type ShownLine } from '../../views/reports/entries.ts';
 import { clip, countRepeats } from '../../views/reports/layout.ts';
 import { plainPage, type Standing, styleOf, verdictWords } from '../../views/reports/style.ts';
 import type { Topic } from '../../views/reports/topics.ts';
-import { excerptListing } from './listing.browser.ts';
+import { colouredLine, listing } from './listing.browser.ts';
 import type { ReportHost, ShownReport } from './report-host.ts';
+
+/** Goes to an event of the run, in the Run pane. `place`: the line to go to. Default: the event's handler. */
+export type GoTo = (event: number, place?: SourceLine) => void;
 
 /** What a template needs to link to the program and to the course. */
 export interface LinkContext {
@@ -17,6 +21,8 @@ export interface LinkContext {
   readonly folder: string;
   /** The topic that is being explained, if any. */
   readonly topic?: Topic | undefined;
+  /** Undefined if there is no run to go to. */
+  readonly goTo?: GoTo | undefined;
 }
 
 export const showsCommands = ({ host }: LinkContext): boolean => host.showFailure === undefined;
@@ -42,19 +48,27 @@ export const markOf = (standing: Standing) =>
   html`<span class="standing ${toneOf(standing)}" role="img" aria-label=${markWords[standing]}
     title=${markWords[standing]}>${styleOf(plainPage).mark(standing)}</span>`;
 
-export const sourceOf = (file: string, { files = {} }: LinkContext): string | undefined =>
+const sourceOf = (file: string, { files = {} }: LinkContext): string | undefined =>
   Object.hasOwn(files, file) ? files[file] : undefined;
 
-export function placeLink(place: Place, { host, folder }: LinkContext) {
-  if (host.openSource === undefined) return html`<code>${placeText(place, folder)}</code>`;
+/** `text`: what the link says. Default: the file and the line. */
+export function placeLink(place: Place, { host, folder }: LinkContext, text?: string) {
+  if (host.openSource === undefined) return html`<code>${text ?? placeText(place, folder)}</code>`;
   const open = () => openSource(host, place.file, place.line);
-  const text = placeText({ file: place.file, line: place.line ?? 0 }, '');
-  return html`<button type="button" class="link" @click=${open}><code>${text}</code></button>`;
+  const label = text ?? placeText({ file: place.file, line: place.line ?? 0 }, '');
+  return html`<button type="button" class="link" @click=${open}><code>${label}</code></button>`;
 }
 
 /** A forged report may have anything in place of a file or a line. */
-const openSource = (host: ReportHost, file: string, line: number | undefined) =>
-  host.openSource?.({ file: String(file), line: Math.max(1, Math.trunc(Number(line)) || 1) });
+export const checkedPlace = ({ file, line }: Place): SourceLine => ({
+  file: String(file),
+  line: Math.max(1, Math.trunc(Number(line)) || 1),
+});
+
+export const checkedMarks = (marks: readonly LineMark[]): LineMark[] =>
+  marks.map((it) => ({ ...it, ...checkedPlace(it), text: String(it.text).replaceAll('`', '') }));
+
+const openSource = (host: ReportHost, file: string, line = 1) => host.openSource?.(checkedPlace({ file, line }));
 
 /** Makes a click on a line of a listing open it. The keyboard has the `placeLink` that goes with it. */
 export function clickable(code: TemplateResult, file: string, { host }: LinkContext) {
@@ -99,12 +113,12 @@ function valueOfEntry(entry: Entry, context: LinkContext, hasSource: boolean) {
       const { file, line } = entry.place;
       const source = hasSource ? sourceOf(file, context) : undefined;
       // A todo's line says the same as its text.
-      const code = source && line && entry.label !== 'Write' ? quotation(source, line, entry.ran) : undefined;
+      const code = source && line && entry.label !== 'Write' ? oneLine(source, line) : undefined;
       return html`<dd>${placeLink(entry.place, context)}<p>${prose(entry.text ?? '')}</p></dd>
         ${code ? html`<dd class="wide">${clickable(code, file, context)}</dd>` : nothing}`;
     }
     case 'lines':
-      return html`<dd>${entry.lines.map((it) => placeLink(it, context))}</dd>`;
+      return html`<dd class="wide"><ol class="shown-lines">${entry.lines.map((it) => shownLine(it, context))}</ol></dd>`;
     case 'document':
       return html`<dd>${documentLink(entry.path, context)}</dd>`;
     case 'command':
@@ -114,17 +128,24 @@ function valueOfEntry(entry: Entry, context: LinkContext, hasSource: boolean) {
   }
 }
 
-/** A card has room for this many lines of a function. The Run pane has all of it. */
-const QUOTED_MAX = 14;
+const oneLine = (source: string, line: number): TemplateResult =>
+  listing(source.split(/\r?\n/)[line - 1]?.trim() ?? '', { firstLine: line });
 
-/** The line or, if it begins a function that ran, that function up to the last line that it executed. */
-function quotation(source: string, line: number, ran: RanFunction | undefined): TemplateResult {
-  if (ran === undefined) return excerptListing(source, line, line);
-  if (ran.to - ran.from < QUOTED_MAX) return excerptListing(source, ran.from, ran.to, [], ran.lines);
-  const last = ran.lines.at(-1) ?? ran.to;
-  // The line before the first that ran is often its `case`. Those above it belong to other branches.
-  const first = ran.lines.find((it) => last - it < QUOTED_MAX - 1) ?? last;
-  return excerptListing(source, Math.max(ran.from, first - 1), last, [], ran.lines);
+/** Two rows, so that eight fit on a laptop's screen: the place with its code, and the event with what happened in it. */
+function shownLine(shown: ShownLine, context: LinkContext) {
+  const { file, line, source = '', text, event, node = '', isEdited, removed = [] } = shown;
+  const { goTo } = context;
+  const when = `#${event} ${node}`.trim();
+  const eventLink = goTo
+    ? html`<button type="button" class="link" title="Go to this event"
+        @click=${() => goTo(Number(event), { file, line })}>${when}</button>`
+    : when;
+  const edited = isEdited ? html`<small class="edited">edited</small>` : nothing;
+  return html`<li>
+    ${removed.map((old) => html`<p><small>removed</small><del><code title=${old}>${old}</code></del></p>`)}
+    <p>${placeLink({ file, line }, context)}<code title=${source}>${colouredLine(source)}</code>${edited}</p>
+    ${event === undefined && text === '' ? nothing : html`<p><small>${event === undefined ? nothing : eventLink}</small><span>${prose(text)}</span></p>`}
+  </li>`;
 }
 
 /** An element whose content is drawn from data that may be forged. An exception spoils only this element. */
