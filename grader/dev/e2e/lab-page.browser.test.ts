@@ -7,6 +7,7 @@ import { accessibilityViolations } from '#dev/axe';
 import { launchChromium } from '#dev/chromium';
 import { started } from '#dev/commands';
 import { coursePublisher } from '#dev/course-publisher';
+import { isInView } from '#dev/in-view';
 import { chooseInMenu, downloadFromMenu, handInFiles, openFiles, serveFiles } from '#dev/lab-site';
 import { loadSuite } from '../../grading/loader/load-suite.ts';
 import { courseRoot } from '../../grading/loader/root.ts';
@@ -152,11 +153,10 @@ test('a student finishes lab 00, reloading midway, and `class` gives the zip the
   expect(await page.locator('.hints .hint > b').allTextContents()).toEqual([mistake, mistake]); // also in the results
 
   await result(page).getByRole('button', { name: 'Show the run' }).press('Enter');
-  const codeWidth = async () => Number((await page.locator('#pane-code').boundingBox())?.width);
-  const before = await codeWidth();
-  await page.getByRole('separator', { name: 'Width of the middle pane' }).press('ArrowRight');
-  expect(await codeWidth()).toBeGreaterThan(before);
-  await page.locator('#pane-run').getByText('override on').first().waitFor();
+  const codeHeight = async () => Number((await page.locator('#pane-code').boundingBox())?.height);
+  const before = await codeHeight();
+  await page.getByRole('separator', { name: 'Height of the upper pane' }).press('ArrowDown');
+  expect(await codeHeight()).toBeGreaterThan(before);
   expect(await accessibilityViolations(page)).toEqual([]);
   await page.getByRole('button', { name: 'Continue in the playground' }).click();
   await page.locator('.playground').getByText('This is the schedule of the test').waitFor();
@@ -183,6 +183,55 @@ test('a student finishes lab 00, reloading midway, and `class` gives the zip the
   const { page: elsewhere } = await visit();
   await openFiles(elsewhere, { 'work.zip': zip });
   expect(await grade(elsewhere)).toContain('100 of 100 points');
+});
+
+test('a failure opens at its line, the editor follows the run in its place, and marks follow edits', {
+  timeout: 300_000,
+}, async () => {
+  const { page } = await visit();
+  const editor = page.locator('.cm-content');
+  const hasFocus = () => editor.evaluate((it) => it === document.activeElement);
+  const place = async () => ({ ...(await page.locator('#pane-code').boundingBox()), height: 0 });
+  const first = await place();
+  for (const key of ['Tab', 'Enter']) await page.keyboard.press(key);
+  expect(await hasFocus()).toBe(true);
+
+  // The slip is far below the start of the file, where the cursor is.
+  const slip = 'this.send(this.id, { type: "ask", id: String(JSON.parse("{")) } as never);';
+  await openFiles(page, { 'client.ts': '//\n'.repeat(60) + withLine(`${slip}\n`) });
+  await page.getByRole('button', { name: 'OK', exact: true }).click();
+  await page.keyboard.press('Control+e');
+  await grade(page);
+  const line = page.locator('.cm-line', { hasText: 'JSON.parse' });
+  await expect.poll(() => isInView(line)).toBe(true);
+  expect(await line.getAttribute('class')).toMatch(/^(?=.*cited)(?=.*cm-activeLine)(?!.*\bran)/);
+  expect([await hasFocus(), await place()]).toEqual([true, first]);
+
+  await page.keyboard.press('Control+Home');
+  await result(page).getByRole('button', { name: 'Show the run' }).click();
+  await expect.poll(() => isInView(line.and(page.locator('.ran')))).toBe(true);
+  expect([await hasFocus(), await place()]).toEqual([false, first]);
+  expect(await accessibilityViolations(page)).toEqual([]);
+
+  // The cursor has stayed at the start. New lines move the marks and the links, and an edited line loses its mark.
+  await page.keyboard.press('Control+e');
+  await page.keyboard.type('\n\n');
+  await page.locator('.event .is-failed').getByRole('button').first().click();
+  await expect.poll(() => line.getAttribute('class')).toMatch(/^(?=.*\bran)(?=.*cm-activeLine)/);
+  await page.keyboard.type('1;');
+  expect(await line.getAttribute('class')).not.toMatch(/\bran|cited/);
+  await page.keyboard.press('Control+z');
+  expect(await line.getAttribute('class')).toContain('ran');
+
+  // A student who types on while the program is being graded is left alone.
+  await page.keyboard.press('Control+Home');
+  await editor.evaluate((it) => {
+    it.dispatchEvent(new KeyboardEvent('keydown', { key: 's', ctrlKey: true, bubbles: true }));
+    document.execCommand('insertText', false, '// still');
+  });
+  await page.getByText('Before your last edit').waitFor();
+  await page.keyboard.type(' typing');
+  expect(await page.locator('.cm-activeLine').textContent()).toBe('// still typing');
 });
 
 test('progress is kept, a share shows the same event and touches nothing, and a backup moves all labs', {

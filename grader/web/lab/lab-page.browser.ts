@@ -89,6 +89,8 @@ export class LabPage {
   /** The report was restored from a visit at which the tests were different. */
   private hasOldTests = false;
   private hasPlayed = false;
+  /** The lesson is turning by itself, and the student has typed since the grading began, so the code must stay. */
+  private isTyping = false;
 
   constructor(data: LabPageData, workspace: Workspace) {
     this.data = data;
@@ -150,7 +152,7 @@ export class LabPage {
       gradeEverything: () => void this.gradeAndShow(),
       reveal: () => this.panes.show('lesson'),
       onScreen: (screen) => {
-        this.turnToCode();
+        if (!this.isTyping) this.turnToCode();
         this.markCode();
         this.workspace.onStep?.(screen);
       },
@@ -166,7 +168,10 @@ export class LabPage {
     const { screen = '', card } = this.lesson ?? {};
     const isFailing = this.reportView.cards.some(({ id, standing }) => id === next && standing !== 'todo');
     const isBehind = screen === OVERVIEW ? isFailing || done.length > 0 : isFailing && done.includes(screen);
-    if (isBehind && card === undefined && next !== undefined) this.lesson?.goTo(next);
+    if (!isBehind || card !== undefined || next === undefined) return;
+    this.isTyping = this.edits > this.editsGraded;
+    this.lesson?.goTo(next);
+    this.isTyping = false;
   }
 
   /** Shows the results of an earlier visit, without running anything. Call it after `openLesson`. */

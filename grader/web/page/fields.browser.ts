@@ -11,8 +11,8 @@ function element<K extends keyof HTMLElementTagNameMap>(tag: K, ...children: rea
 }
 
 /** A listener for clicks on text. Selecting that text also ends with a click, which must not count. */
-export const unlessSelecting = (act: (() => void) | undefined) => () => {
-  if (getSelection()?.isCollapsed !== false) act?.();
+export const unlessSelecting = (act: () => void) => () => {
+  if (getSelection()?.isCollapsed !== false) act();
 };
 
 /** The event that last changed the value at this path, and how to go there. Undefined if it is not known. */
@@ -71,8 +71,10 @@ function fieldItem(label: string, value: Value, before: Value | undefined, path:
   const link = origin === undefined ? [] : [originButton(origin, path)];
   if (typeof value === 'string' || value.entries.length === 0) {
     // A click on a value with parts expands it instead.
-    line.classList.toggle('has-origin', origin !== undefined);
-    line.addEventListener('click', unlessSelecting(origin?.go));
+    if (origin !== undefined) {
+      line.classList.add('has-origin');
+      line.addEventListener('click', unlessSelecting(origin.go));
+    }
     return element('li', ...link, line);
   }
 

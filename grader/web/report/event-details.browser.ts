@@ -14,7 +14,6 @@ import { type Composite, noFields, withChanges } from '../../engine/trace/values
 import { certainChanges, changesLead, isRestart, showsChanges } from '../../views/diagram/changes.ts';
 import { errorPlaceOf, isCutShort } from '../../views/reports/code-marks.ts';
 import { earlierCaption, stateCaption } from '../../views/reports/counterexample.ts';
-import { placeText } from '../../views/reports/entries.ts';
 import { factsOf, type Run } from '../../views/reports/event-filter.ts';
 import { filesOfNodes } from '../../views/reports/handlers.ts';
 import { originOfField, originOfMessage } from '../../views/reports/origins.ts';
@@ -35,18 +34,22 @@ export const markBadge = (factIndex: number) => html`<span class="badge">${factI
 
 export function eventAccount(run: Run, event: TraceEvent, ms: string, goTo: GoTo, context: LinkContext) {
   const badges = marksOf(run).map((marked, index) => (marked === event.n ? markBadge(index) : nothing));
-  const origin = originOfMessage(run.events, event);
-  const goToOrigin = origin && (() => goTo(origin.event, origin.place));
-  const originLink =
-    origin &&
-    html`<button type="button" class="link origin" @click=${goToOrigin}
-      >Sent in #${origin.event}${origin.place && html`, at <code>${placeText(origin.place, '')}</code>`}</button>`;
   return html`<div class="event" aria-live="polite">
     <h2>${badges}<span class="when">#${event.n}${ms === '' ? '' : ` · ${ms} ms`}</span>
-      <span class=${origin ? 'has-origin' : nothing} @click=${unlessSelecting(goToOrigin)}>${describeFact(event, 0)}</span></h2>
-    ${originLink}
+      ${causeOf(run, event, goTo)}</h2>
     ${event.kind === 'handler' ? [effectList(run, event, context), whyNoLines(run, event, context)] : nothing}
   </div>`;
+}
+
+/** What the event is. A message leads to its send. */
+function causeOf(run: Run, event: TraceEvent, goTo: GoTo) {
+  const text = describeFact(event, 0);
+  const origin = originOfMessage(run.events, event);
+  if (origin === undefined) return text;
+  const go = () => goTo(origin.event, origin.place);
+  const sent = `sent in #${origin.event}`;
+  return html`<span class="has-origin" @click=${unlessSelecting(go)}>${text.replace(` (${sent})`, '')}</span>
+    (<button type="button" class="link" @click=${go}>${sent}</button>)`;
 }
 
 /** Why the Code pane marks no line as having run, if that is so. */

@@ -9,6 +9,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { accessibilityViolations } from '#dev/axe';
 import { launchChromium } from '#dev/chromium';
 import { gradingOf } from '#dev/edited-solution';
+import { isInView } from '#dev/in-view';
 import { longRun } from '#dev/long-run';
 import { halfWay, skeleton } from '#dev/sample-endings';
 import { sampleReport, withDeductions } from '#dev/sample-reports';
@@ -81,6 +82,9 @@ const source = `export default class Lock {
   }
 }`;
 const files = { 'lock.ts': source };
+const grantLine = { file: 'lock.ts', line: 6, callers: [{ file: 'lock.ts', line: 3 }] };
+const linesIn = (page: Page, selector: string) =>
+  page.locator(`#pane-code ${selector}`).evaluateAll((all) => all.map((it) => Number(it.getAttribute('data-line'))));
 
 /** `halfWay`, in which the nodes are the student's, and the last handler prints and changes a field. */
 function tracedReport(): GradeReport {
@@ -88,7 +92,11 @@ function tracedReport(): GradeReport {
   const run = report.failures[0]?.counterexample as Counterexample; // the sample has one
   const details = {
     notes: [{ text: 'granting', at: { file: 'lock.ts', line: 6 }, after: 0 }],
-    changes: [{ path: ['holds'], value: 'true', text: 'holds false → true' }],
+    changes: [{ path: ['holds'], value: 'true', text: 'holds false → true', at: grantLine }],
+    ran: [
+      { name: 'Lock.onRequest', file: 'lock.ts', from: 2, to: 4, lines: [3] },
+      { name: 'Lock.grant', file: 'lock.ts', from: 5, to: 7, lines: [6], values: [[6, 'holds = true'] as const] },
+    ],
   };
   run.events = run.events.map((it) => ({ ...it, ...(it.n < 2 && { file: 'lock.ts' }), ...(it.n === 5 && details) }));
   return report;
@@ -99,10 +107,14 @@ test('a report is one file, opens at the contradiction, and works by keyboard', 
   expect(await page.locator('.report-view').textContent()).toMatch(/p2 was granted.*granting.*npx lockstep grade/s);
   expect(await chosenEvent(page)).toContain('#5 ');
   expect(await page.locator('.account').textContent()).toMatch(/holds false → true.*prints granting.*Fields of p2/s);
-  expect(await page.locator('.handler h3 > :first-child').allTextContents()).toEqual(['onRequest', 'grant']);
-  expect(await page.locator('.handler .marked').getAttribute('data-line')).toBe('6');
+  expect(await linesIn(page, '.ran')).toEqual([3, 6]);
+  expect(await page.locator('[data-line="6"] code').getAttribute('data-value')).toBe('holds = true');
+  const change = page.locator('.event li', { hasText: 'holds false' });
+  expect(await change.innerText()).toContain('lock.ts:6, called from line 3');
+  await change.getByRole('button', { name: 'line 3' }).press('Enter');
+  expect(await linesIn(page, '.current')).toEqual([3]);
   await page.locator('.fact').first().press('Enter');
-  expect(await chosenEvent(page)).toContain('#4 ');
+  expect([await chosenEvent(page), await linesIn(page, '.ran')]).toEqual([expect.stringContaining('#4 '), []]);
   await page.keyboard.press('ArrowUp');
   expect(await chosenEvent(page)).toContain('#3 ');
   await page.getByRole('searchbox').fill('granting');
@@ -143,11 +155,26 @@ async function stepBackTo(page: Page, wanted: RegExp): Promise<void> {
 test('the lines that ran are marked, and the card says which nodes the test plays', async () => {
   const page = await visitVariant('05-raft-election', 'refusals-count', 'both-refuse');
   expect(await chosenEvent(page)).toMatch(/receives voteReply.*granted=false/);
-  for (const place of ['.item.chosen', '.handler'])
-    expect((await page.locator(`${place} .line.ran`).allTextContents()).join('\n')).toContain('backers.add(');
-  expect(await page.locator('.handler .line:not(.ran)', { hasText: 'this.handleRequestVote' }).count()).toBe(1);
+  expect(await isInView(page.locator('#pane-code .ran', { hasText: 'backers.add(' }))).toBe(true);
+  expect(await page.locator('#pane-code .line:not(.ran)', { hasText: 'this.handleRequestVote' }).count()).toBe(1);
+  expect(await page.locator('#pane-run .listing').count()).toBe(0);
   expect(await page.locator('.small-print').innerText()).toMatch(/Setup.*not random.*The test plays/s);
-  expect(await page.locator('.item.chosen').innerText(), 'a variant is in no folder').toMatch(/\sserver\.ts:\d+/);
+});
+
+test('a message and a field lead to the event and the line that produced them', async () => {
+  const page = await visitVariant('05-raft-election', 'refusals-count', 'both-refuse');
+  const current = page.locator('#pane-code .current');
+  await page.locator('.fields .has-origin', { hasText: /^votedFor/ }).click();
+  expect(await chosenEvent(page)).toContain('timer election fires');
+  expect([await current.innerText(), await isInView(current)]).toEqual([expect.stringMatching(/votedFor = /), true]);
+
+  await page.getByRole('button', { name: /^All / }).or(page.locator('.filters > p')).click();
+  await page.getByRole('slider').press('End');
+  await stepBackTo(page, /receives requestVote/);
+  expect(await page.locator('.event').innerText()).toContain('is part of the test');
+  await page.getByRole('button', { name: /^sent in #/ }).press('Enter');
+  expect(await chosenEvent(page)).toContain('timer election fires');
+  expect([await current.innerText(), await isInView(current)]).toEqual([expect.stringMatching(/send|broadcast/), true]);
 });
 
 test('a handler that a crash cuts short shows nothing that may come after the crash', async () => {
@@ -156,9 +183,9 @@ test('a handler that a crash cuts short shows nothing that may come after the cr
   for (const event of [/p1 crashes/, /crashes after 1 of 3 effects/]) {
     await stepBackTo(page, event);
     expect(await page.locator('.account').innerText()).toMatch(/Fields of p1 before #\d+.*outcomes: \{\}/s);
-    expect(await page.locator('.account .changed, .handler .ran').count()).toBe(0);
+    expect(await page.locator('.account .changed, #pane-code .ran').count()).toBe(0);
   }
-  expect(await page.locator('.handler').innerText()).toContain('crashes partway');
+  expect(await page.locator('.event').innerText()).toContain('crashes partway');
 });
 
 test('a restart says what the crash has lost', async () => {
@@ -249,7 +276,7 @@ test('in a short pane, the details are beside the diagram, and neither figure sh
       .locator('svg.rows, .state svg')
       .evaluateAll((all) => all.map((it) => it.clientWidth / Number(it.getAttribute('width'))));
   await expect.poll(scales, { timeout: 60_000 }).toEqual([expect.closeTo(1), expect.closeTo(1)]);
-  for (const part of ['.scroller', '.details'])
+  for (const part of ['.scroller', '.account'])
     expect((await page.locator(part).boundingBox())?.height).toBeGreaterThan(240);
   const cited = await page.locator('.fact b').innerText();
   expect(await page.locator('svg.rows .now .n').textContent()).toBe(cited);
@@ -277,7 +304,7 @@ test('a host that can act gets requests instead of commands', async () => {
   expect(await page.locator('.report-view').textContent()).not.toMatch(/npx|--full|--verbose|labs\//);
   await page.getByRole('button', { name: 'Hint', exact: true }).click();
   expect(await page.locator('.hints').textContent()).toMatch(/^(?!.*Second).*First hint/s);
-  await page.locator('.handler [data-line="6"]').click();
+  await page.locator('.event').getByRole('button', { name: 'lock.ts:6' }).first().click();
   await page.getByRole('button', { name: 'Previous event' }).click();
   await page.getByRole('button', { name: 'Continue in the playground' }).click();
   expect(await callsIn(page)).toEqual([
