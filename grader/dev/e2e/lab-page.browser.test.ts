@@ -192,9 +192,12 @@ test('a failure opens at its line, the editor follows the run in its place, and 
   const editor = page.locator('.cm-content');
   const hasFocus = () => editor.evaluate((it) => it === document.activeElement);
   const place = async () => ({ ...(await page.locator('#pane-code').boundingBox()), height: 0 });
-  const first = await place();
   for (const key of ['Tab', 'Enter']) await page.keyboard.press(key);
   expect(await hasFocus()).toBe(true);
+
+  await page.getByRole('link', { name: 'Start', exact: true }).click();
+  await isAt(page, 'A1');
+  const first = await place();
 
   // The slip is far below the start of the file, where the cursor is.
   const slip = 'this.send(this.id, { type: "ask", id: String(JSON.parse("{")) } as never);';

@@ -44,6 +44,13 @@ test('an event opens at its shown line, or else at its error, or else where most
   expect(placeOfEvent([], event)?.line).toBe(40);
 });
 
+test('a handler that only passes the event on is skipped', () => {
+  const helper = { name: 'A.beat', file, from: 70, to: 73, lines: [71, 72] };
+  const passing = { ...event, ran: [...ran, helper], places: [{ file, line: 72, callers: [{ file, line: 42 }] }] };
+  expect(placeOfEvent([], passing)?.line).toBe(71);
+  expect(placeOfEvent([], { ...passing, places: [{ file, line: 41 }, ...passing.places] })?.line).toBe(40);
+});
+
 test('a line is only ever followed to an equal line, and no two to the same', () => {
   const text = fc.array(fc.constantFrom('}', 'return;', '', 'a(b)', 'c(d)', 'e(f)'), { minLength: 1 });
   fc.assert(

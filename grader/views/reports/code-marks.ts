@@ -1,5 +1,5 @@
 /** What a page marks in the program's source, and where it scrolls to: for a failure, and for one event of its run. */
-import type { HandlerEvent, TraceEvent } from '../../engine/trace/events.ts';
+import type { HandlerEvent, RanFunction, TraceEvent } from '../../engine/trace/events.ts';
 import type { SourceLine } from '../../engine/trace/provenance.ts';
 import type { Entry, ShownLine } from './entries.ts';
 import { mainFunctionOf } from './executed.ts';
@@ -51,6 +51,17 @@ export function codeMarks(shown: readonly ShownLine[], event?: TraceEvent): Line
   return [...marks.values()];
 }
 
+/** The event's main function. If that is a handler that leaves all effects to others, the one it called for the last. */
+function workingFunctionOf(event: HandlerEvent): RanFunction | undefined {
+  const { ran = [], changes = [], places = [] } = event;
+  const main = mainFunctionOf(event);
+  const made = [...changes.map(({ at }) => at), ...places].flatMap((it) => it ?? []);
+  const last = made.at(-1);
+  if (main !== ran[0] || last === undefined || made.some(({ callers = [] }) => callers.length === 0)) return main;
+  const called = [last, ...(last.callers ?? [])].at(-2);
+  return ran.find(({ file, lines }) => file === called?.file && lines.includes(called.line)) ?? main;
+}
+
 /** About as many lines as a short Code pane shows. */
 const VISIBLE_LINES = 10;
 
@@ -59,7 +70,7 @@ export function placeOfEvent(shown: readonly ShownLine[], event: TraceEvent): So
   if (event.kind !== 'handler') return undefined;
   const cited = shown.find((it) => it.event === event.n) ?? errorPlaceOf(event);
   if (cited !== undefined) return cited;
-  const main = mainFunctionOf(event);
+  const main = workingFunctionOf(event);
   if (main === undefined) return event.places?.find((it) => it !== null) ?? event.notes?.find(({ at }) => at)?.at;
   // In a handler with a case for each message, most of the lines that ran are far below its start.
   const countFrom = (first: number) => main.lines.filter((it) => first <= it && it < first + VISIBLE_LINES).length;

@@ -89,6 +89,8 @@ export class LabPage {
   /** The report was restored from a visit at which the tests were different. */
   private hasOldTests = false;
   private hasPlayed = false;
+  /** See `revealFailure`. */
+  private isFailureUnseen = false;
   /** The lesson is turning by itself, and the student has typed since the grading began, so the code must stay. */
   private isTyping = false;
 
@@ -233,11 +235,18 @@ export class LabPage {
 
   /** Turns to the first line of the failure that is in view, unless the student has typed since it was graded. */
   openFailure(): void {
-    const item = this.itemInView();
-    const place = this.reportView.firstLine(item);
+    const place = this.reportView.firstLine(this.itemInView());
+    this.isFailureUnseen = place !== undefined;
     if (place === undefined) return;
-    if (item === undefined) this.reportView.revealChosen();
+    this.revealFailure();
     if (this.staleness === undefined) this.workspace.turnTo(place.file, place.line);
+  }
+
+  /** The scores above a failure may push its lines off the screen. A hidden pane cannot scroll. */
+  private revealFailure(): void {
+    if (!this.isFailureUnseen || !this.panes.isVisible('results')) return;
+    this.isFailureUnseen = false;
+    this.reportView.revealChosen();
   }
 
   /** What the lesson shows below its step. Undefined if the results are in front, where it is the expanded item. */
@@ -346,6 +355,7 @@ export class LabPage {
   }
 
   private onPanes(): void {
+    this.revealFailure();
     this.markCode();
     const isVisible = this.playground !== undefined && this.panes.isVisible('playground');
     this.playground?.setVisible(isVisible);

@@ -9,6 +9,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { accessibilityViolations } from '#dev/axe';
 import { started } from '#dev/commands';
 import { copyCourse, solve } from '#dev/course-copy';
+import { isInView } from '#dev/in-view';
 import { courseRoot } from '../../grading/loader/root.ts';
 import { figure } from '../../teacher/site/figures/figure.ts';
 import { simulate } from '../../teacher/site/figures/simulate.ts';
@@ -157,6 +158,27 @@ test('a student finds a bug by keyboard, saves the run, and fixes the bug', asyn
     await statusOf(new URL('/', address).href),
     await statusOf(address, 'example.org'),
   ]).toEqual([200, 404, 403]);
+});
+
+test("the lab's page opens a saved failure at its line, and marks the lines of an event there", async () => {
+  const mine = join(folder, 'throws');
+  const filter = (path: string) => !/tests|evidence/.test(path);
+  cpSync(join(courseRoot, 'solutions/00-warm-up'), mine, { recursive: true, filter });
+  const correct = readFileSync(join(mine, 'client.ts'), 'utf8');
+  const page = await visit(await served('00', '--path', mine));
+  await page.locator('.status [data-standing=passed]').waitFor();
+  const broken = correct.replace('this.waiting.add(', "throw new Error('oops');\n$&");
+  writeFileSync(join(mine, 'client.ts'), '//\n'.repeat(60) + broken);
+  const line = page.locator('#pane-code .cited', { hasText: 'oops' });
+  await line.waitFor({ state: 'attached' });
+  await page.getByRole('tab', { name: 'Code' }).click();
+  await expect.poll(() => isInView(line)).toBe(true);
+  expect(await page.locator('#pane-code .ran').count()).toBe(0);
+
+  await page.locator('.source').evaluate((it) => it.scrollTo(0, 0));
+  await page.getByRole('tab', { name: 'Run' }).click();
+  await expect.poll(() => isInView(line.and(page.locator('.ran')))).toBe(true);
+  expect(await accessibilityViolations(page)).toEqual([]);
 });
 
 test('a program that never returns is stopped, and the page stays usable', async () => {

@@ -47,9 +47,9 @@ function causeOf(run: Run, event: TraceEvent, goTo: GoTo) {
   const origin = originOfMessage(run.events, event);
   if (origin === undefined) return text;
   const go = () => goTo(origin.event, origin.place);
-  const sent = `sent in #${origin.event}`;
-  return html`<span class="has-origin" @click=${unlessSelecting(go)}>${text.replace(` (${sent})`, '')}</span>
-    (<button type="button" class="link" @click=${go}>${sent}</button>)`;
+  const sent = `(sent in #${origin.event})`;
+  return html`<span class="has-origin" @click=${unlessSelecting(go)}>${text.replace(` ${sent}`, '')}</span>
+    <button type="button" class="link" @click=${go}>${sent}</button>`;
 }
 
 /** Why the Code pane marks no line as having run, if that is so. */

@@ -13,11 +13,14 @@ export class ListingPane implements CodeView {
   /** Default: the first. */
   private file: string | undefined;
   private outlined: number | undefined;
+  /** The line to scroll to. A hidden pane cannot scroll, so it waits until the pane appears. */
+  private wanted: number | undefined;
 
   /** `remark`: goes beside the names of the files. */
   constructor(pane: HTMLElement, remark = '') {
     this.pane = pane;
     this.remark = remark;
+    new ResizeObserver(() => this.scroll()).observe(pane);
   }
 
   setFiles(files: Texts): void {
@@ -45,9 +48,15 @@ export class ListingPane implements CodeView {
     this.file = file;
     this.outlined = isOutlined ? line : undefined;
     this.draw();
-    const source = this.pane.querySelector('.source') as HTMLElement; // `draw` has made it
-    const element = source.querySelector(`[data-line="${Number(line)}"]`);
-    if (element === null) return;
+    this.wanted = line;
+    this.scroll();
+  }
+
+  private scroll(): void {
+    const source = this.pane.querySelector('.source');
+    const element = source?.querySelector(`[data-line="${Number(this.wanted)}"]`);
+    if (!element || !source?.clientHeight) return;
+    this.wanted = undefined;
     const offset = element.getBoundingClientRect().top - source.getBoundingClientRect().top;
     source.scrollTop += offset - (wantedOffset(offset, source.clientHeight) ?? offset);
   }

@@ -38,6 +38,8 @@ if (data.kind === 'report') {
   const view = new ReportView(results, panes.element('run'), { ...host, onChange, onEvent: onChange });
   view.show({ ...data.shown, baselines: unpoolBaselines(data.baselines) });
   if (data.chosen !== undefined) view.choose(data.chosen);
+  const first = view.firstLine();
+  if (first !== undefined) code?.scrollTo(first, false);
 } else {
   const lines = shownLinesIn(data.entries.claim);
   const onEvent = () => code?.mark({ lines: runView.marks ?? codeMarks(lines), graded: {} });

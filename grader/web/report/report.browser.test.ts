@@ -172,9 +172,21 @@ test('a message and a field lead to the event and the line that produced them', 
   await page.getByRole('slider').press('End');
   await stepBackTo(page, /receives requestVote/);
   expect(await page.locator('.event').innerText()).toContain('is part of the test');
-  await page.getByRole('button', { name: /^sent in #/ }).press('Enter');
+  await page.getByRole('button', { name: /sent in #/ }).press('Enter');
   expect(await chosenEvent(page)).toContain('timer election fires');
   expect([await current.innerText(), await isInView(current)]).toEqual([expect.stringMatching(/send|broadcast/), true]);
+});
+
+test('the violation and its lines are on the first screen, and each line leads to its event', async () => {
+  const page = await visitVariant('05-raft-election', 'refusals-count', 'both-refuse');
+  const lines = page.locator('.item.chosen .shown-lines');
+  expect([await isInView(page.locator('.item.chosen .verdict')), await isInView(lines)]).toEqual([true, true]);
+  const last = lines.locator('li:has([title="Go to this event"])').last();
+  const [place = '', event = ''] = await last.getByRole('button').allInnerTexts();
+  await last.getByTitle('Go to this event').click();
+  expect(await chosenEvent(page)).toContain(`${event.split(' ')[0]} `);
+  expect(await linesIn(page, '.current.cited')).toEqual([Number(place.split(':')[1])]);
+  expect(await accessibilityViolations(page)).toEqual([]);
 });
 
 test('a handler that a crash cuts short shows nothing that may come after the crash', async () => {
