@@ -51,7 +51,7 @@ export function codeMarks(shown: readonly ShownLine[], event?: TraceEvent): Line
   return [...marks.values()];
 }
 
-/** The event's main function. If that is a handler that leaves all effects to others, the one it called for the last. */
+/** The event's main function. If that is a handler with no effects of its own: the callee that had the last. */
 function workingFunctionOf(event: HandlerEvent): RanFunction | undefined {
   const { ran = [], changes = [], places = [] } = event;
   const main = mainFunctionOf(event);

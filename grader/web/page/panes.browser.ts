@@ -52,7 +52,7 @@ export class Panes {
     this.placeCompanion();
   }
 
-  /** Whenever `lower` is selected, it opens below `upper`, which so keeps its place and width. Both are on the right. */
+  /** Makes `lower` open below `upper`, which then keeps its place and width. Both are panes of the right side. */
   keepAbove(upper: string, lower: string): void {
     addSplitter(this.main, 'upper', 'Height of the upper pane', 'height');
     this.stacked = { upper, lower };

@@ -88,8 +88,9 @@ function effectList(run: Run, event: HandlerEvent, context: LinkContext) {
   // A restart that lists nothing may still have recovered its fields.
   if (all.length === 0 && !nodeError && !cut)
     return isRestart(event) ? nothing : html`<p class="quiet">The handler does nothing.</p>`;
+  const error = nodeError && [prose(describeNodeError(nodeError)), placeLinks(errorPlaceOf(event), context)];
   return html`<ul>
-    ${nodeError && html`<li class="is-failed">${prose(describeNodeError(nodeError))}${placeLinks(errorPlaceOf(event), context)}</li>`}
+    ${error && html`<li class="is-failed">${error}</li>`}
     ${all.slice(0, EFFECTS_MAX)}${more > 0 ? html`<li>and ${plural(more, 'more line')}</li>` : nothing}
     ${cut && html`<li class="is-failed">${describeCut(event)}</li>`}
   </ul>`;

@@ -118,7 +118,9 @@ function valueOfEntry(entry: Entry, context: LinkContext, hasSource: boolean) {
         ${code ? html`<dd class="wide">${clickable(code, file, context)}</dd>` : nothing}`;
     }
     case 'lines':
-      return html`<dd class="wide"><ol class="shown-lines">${entry.lines.map((it) => shownLine(it, context))}</ol></dd>`;
+      return html`<dd class="wide">
+        <ol class="shown-lines">${entry.lines.map((it) => shownLine(it, context))}</ol>
+      </dd>`;
     case 'document':
       return html`<dd>${documentLink(entry.path, context)}</dd>`;
     case 'command':
@@ -131,7 +133,7 @@ function valueOfEntry(entry: Entry, context: LinkContext, hasSource: boolean) {
 const oneLine = (source: string, line: number): TemplateResult =>
   listing(source.split(/\r?\n/)[line - 1]?.trim() ?? '', { firstLine: line });
 
-/** Two rows, so that eight fit on a laptop's screen: the place with its code, and the event with what happened in it. */
+/** Two rows, so that eight fit on a laptop's screen: the place with its code, and the event with what happened. */
 function shownLine(shown: ShownLine, context: LinkContext) {
   const { file, line, source = '', text, event, node = '', isEdited, removed = [] } = shown;
   const { goTo } = context;
@@ -140,11 +142,12 @@ function shownLine(shown: ShownLine, context: LinkContext) {
     ? html`<button type="button" class="link" title="Go to this event"
         @click=${() => goTo(Number(event), { file, line })}>${when}</button>`
     : when;
+  const happened = html`<p><small>${event === undefined ? nothing : eventLink}</small><span>${prose(text)}</span></p>`;
   const edited = isEdited ? html`<small class="edited">edited</small>` : nothing;
   return html`<li>
     ${removed.map((old) => html`<p><small>removed</small><del><code title=${old}>${old}</code></del></p>`)}
     <p>${placeLink({ file, line }, context)}<code title=${source}>${colouredLine(source)}</code>${edited}</p>
-    ${event === undefined && text === '' ? nothing : html`<p><small>${event === undefined ? nothing : eventLink}</small><span>${prose(text)}</span></p>`}
+    ${event === undefined && text === '' ? nothing : happened}
   </li>`;
 }
 
