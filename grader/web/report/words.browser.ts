@@ -3,7 +3,7 @@ import { html, nothing, render, type TemplateResult } from 'lit-html';
 import type { SourceLine } from '../../engine/trace/provenance.ts';
 import type { LineMark } from '../../views/reports/code-marks.ts';
 import { sentenceMax } from '../../views/reports/counterexample.ts';
-import { type Entry, type Place, placeText, type ShownLine } from '../../views/reports/entries.ts';
+import { type Entry, type LinesEntry, type Place, placeText, type ShownLine } from '../../views/reports/entries.ts';
 import { clip, countRepeats } from '../../views/reports/layout.ts';
 import { plainPage, type Standing, styleOf, verdictWords } from '../../views/reports/style.ts';
 import type { Topic } from '../../views/reports/topics.ts';
@@ -118,9 +118,7 @@ function valueOfEntry(entry: Entry, context: LinkContext, hasSource: boolean) {
         ${code ? html`<dd class="wide">${clickable(code, file, context)}</dd>` : nothing}`;
     }
     case 'lines':
-      return html`<dd class="wide">
-        <ol class="shown-lines">${entry.lines.map((it) => shownLine(it, context))}</ol>
-      </dd>`;
+      return shownLines(entry, context);
     case 'document':
       return html`<dd>${documentLink(entry.path, context)}</dd>`;
     case 'command':
@@ -133,8 +131,16 @@ function valueOfEntry(entry: Entry, context: LinkContext, hasSource: boolean) {
 const oneLine = (source: string, line: number): TemplateResult =>
   listing(source.split(/\r?\n/)[line - 1]?.trim() ?? '', { firstLine: line });
 
+function shownLines({ lines, since }: LinesEntry, context: LinkContext) {
+  const passed = since?.length === 1 ? `part ${since}` : since;
+  return html`<dd>these lines${since && html` (<b class="edited">+</b> marks your changes since ${passed} worked)`}</dd>
+    <dd class="wide"><ol class="shown-lines">${lines.map((it) => shownLine(it, since !== undefined, context))}</ol></dd>`;
+}
+
+const REMOVED_MAX = 3;
+
 /** Two rows, so that eight fit on a laptop's screen: the place with its code, and the event with what happened. */
-function shownLine(shown: ShownLine, context: LinkContext) {
+function shownLine(shown: ShownLine, marksEdits: boolean, context: LinkContext) {
   const { file, line, source = '', text, event, node = '', isEdited, removed = [] } = shown;
   const { goTo } = context;
   const when = `#${event} ${node}`.trim();
@@ -143,10 +149,15 @@ function shownLine(shown: ShownLine, context: LinkContext) {
         @click=${() => goTo(Number(event), { file, line })}>${when}</button>`
     : when;
   const happened = html`<p><small>${event === undefined ? nothing : eventLink}</small><span>${prose(text)}</span></p>`;
-  const edited = isEdited ? html`<small class="edited">edited</small>` : nothing;
+  const edited = marksEdits && isEdited ? html`<b class="edited">+ </b>` : nothing;
+  const oldLine = (old: string, i: number) => {
+    const more = i === REMOVED_MAX - 1 && removed.length > REMOVED_MAX ? ' …' : '';
+    const label = isEdited ? 'was' : 'deleted next to it';
+    return html`<p><small>${i === 0 ? label : nothing}</small><code title=${old}><del>${old}</del>${more}</code></p>`;
+  };
   return html`<li>
-    ${removed.map((old) => html`<p><small>removed</small><del><code title=${old}>${old}</code></del></p>`)}
-    <p>${placeLink({ file, line }, context)}<code title=${source}>${colouredLine(source)}</code>${edited}</p>
+    <p>${placeLink({ file, line }, context)}<code title=${source}>${edited}${colouredLine(source)}</code></p>
+    ${removed.slice(0, REMOVED_MAX).map(oldLine)}
     ${event === undefined && text === '' ? nothing : happened}
   </li>`;
 }
