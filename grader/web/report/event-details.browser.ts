@@ -69,8 +69,8 @@ function placeLinks(place: Place | null | undefined, context: LinkContext) {
   if (!place) return nothing;
   const callers = (place.callers ?? []).map((caller, depth, all) => {
     const isSameFile = caller.file === (all[depth - 1] ?? place).file;
-    const link = placeLink(caller, context, isSameFile ? `line ${caller.line}` : undefined);
-    return html`, ${depth === 0 ? 'called from' : 'from'} ${link}`;
+    const link = placeLink(caller, context, isSameFile ? String(caller.line) : undefined);
+    return html`${depth === 0 ? ', called from' : ','} ${link}`;
   });
   return html` <small class="place">${placeLink(place, context)}${callers}</small>`;
 }
@@ -88,7 +88,9 @@ function effectList(run: Run, event: HandlerEvent, context: LinkContext) {
   // A restart that lists nothing may still have recovered its fields.
   if (all.length === 0 && !nodeError && !cut)
     return isRestart(event) ? nothing : html`<p class="quiet">The handler does nothing.</p>`;
-  const error = nodeError && [prose(describeNodeError(nodeError)), placeLinks(errorPlaceOf(event), context)];
+  // The links say where it is.
+  const what = nodeError && describeNodeError({ kind: nodeError.kind, text: nodeError.text });
+  const error = what && [prose(what), placeLinks(errorPlaceOf(event), context)];
   return html`<ul>
     ${error && html`<li class="is-failed">${error}</li>`}
     ${all.slice(0, EFFECTS_MAX)}${more > 0 ? html`<li>and ${plural(more, 'more line')}</li>` : nothing}

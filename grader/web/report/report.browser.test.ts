@@ -110,8 +110,8 @@ test('a report is one file, opens at the contradiction, and works by keyboard', 
   expect(await linesIn(page, '.ran')).toEqual([3, 6]);
   expect(await page.locator('[data-line="6"] code').getAttribute('data-value')).toBe('holds = true');
   const change = page.locator('.event li', { hasText: 'holds false' });
-  expect(await change.innerText()).toContain('lock.ts:6, called from line 3');
-  await change.getByRole('button', { name: 'line 3' }).press('Enter');
+  expect(await change.innerText()).toContain('lock.ts:6, called from 3');
+  await change.getByRole('button', { name: '3', exact: true }).press('Enter');
   expect(await linesIn(page, '.current')).toEqual([3]);
   await page.locator('.fact').first().press('Enter');
   expect([await chosenEvent(page), await linesIn(page, '.ran')]).toEqual([expect.stringContaining('#4 '), []]);

@@ -147,8 +147,8 @@ function shownLine(shown: ShownLine, marksEdits: boolean, context: LinkContext) 
   const eventLink = goTo
     ? html`<button type="button" class="link" title="Go to this event"
         @click=${() => goTo(Number(event), { file, line })}>${when}</button>`
-    : when;
-  const happened = html`<p><small>${event === undefined ? nothing : eventLink}</small><span>${prose(text)}</span></p>`;
+    : html`<small>${when}</small>`;
+  const happened = html`<p class="happened" title=${text}>${event === undefined ? nothing : eventLink} ${prose(text)}</p>`;
   const edited = marksEdits && isEdited ? html`<b class="edited">+ </b>` : nothing;
   const oldLine = (old: string, i: number) => {
     const more = i === REMOVED_MAX - 1 && removed.length > REMOVED_MAX ? ' …' : '';
