@@ -79,7 +79,7 @@ export class RunView {
       }
       const filters = new EventFilter(run);
       this.reading = { run, lines, filters, filter: filters.initial, events: [], row: 0 };
-      this.refilter(this.reading, {}, 'ending' in run ? firstPrinted(run) : openingOf(run));
+      this.refilter(this.reading, {}, 'ending' in run ? firstPrinted(run) : openingOf(run, lines));
     });
   }
 
@@ -330,10 +330,14 @@ const inputValue = ({ target }: Event): string => (target as HTMLInputElement | 
 
 const isSame = (a: Run, b: Run): boolean => a === b || JSON.stringify(a) === JSON.stringify(b);
 
-/** The handler that broke the rule, if there is one. A wait opens at its first event that is not the test's. */
-function openingOf({ focus, facts, wait, events, played = [] }: Counterexample): number {
+/**
+ * The handler that broke the rule, if there is one. A wait opens at its first event that is not the test's, unless
+ * something happened instead: then it opens at the first of the `lines`, where the code already is.
+ */
+function openingOf({ focus, facts, wait, events, played = [] }: Counterexample, lines: readonly ShownLine[]): number {
   if (focus !== undefined) return focus;
   if (wait === undefined) return facts.at(-1)?.event ?? Number.POSITIVE_INFINITY;
+  if (wait.instead !== undefined && lines[0]?.event !== undefined) return lines[0].event;
   const since = facts[0]?.event ?? Number.POSITIVE_INFINITY;
   return events.find((it) => it.n >= since && !('node' in it && played.includes(it.node)))?.n ?? since;
 }
