@@ -39,7 +39,10 @@ if (data.kind === 'report') {
   view.show({ ...data.shown, baselines: unpoolBaselines(data.baselines) });
   if (data.chosen !== undefined) view.choose(data.chosen);
   const first = view.firstLine();
-  if (first !== undefined) code?.scrollTo(first, false);
+  if (first !== undefined) {
+    view.revealChosen();
+    code?.scrollTo(first, false);
+  }
 } else {
   const lines = shownLinesIn(data.entries.claim);
   const onEvent = () => code?.mark({ lines: runView.marks ?? codeMarks(lines), graded: {} });

@@ -155,7 +155,9 @@ async function stepBackTo(page: Page, wanted: RegExp): Promise<void> {
 test('the lines that ran are marked, and the card says which nodes the test plays', async () => {
   const page = await visitVariant('05-raft-election', 'refusals-count', 'both-refuse');
   expect(await chosenEvent(page)).toMatch(/receives voteReply.*granted=false/);
-  expect(await isInView(page.locator('#pane-code .ran', { hasText: 'backers.add(' }))).toBe(true);
+  expect(await page.locator('#pane-code .ran', { hasText: 'backers.add(' }).count()).toBe(1);
+  const [, first] = (await page.locator('.shown-lines button').first().innerText()).split(':');
+  await expect.poll(() => isInView(page.locator(`#pane-code .ran.cited[data-line="${first}"]`))).toBe(true);
   expect(await page.locator('#pane-code .line:not(.ran)', { hasText: 'this.handleRequestVote' }).count()).toBe(1);
   expect(await page.locator('#pane-run .listing').count()).toBe(0);
   expect(await page.locator('.small-print').innerText()).toMatch(/Setup.*not random.*The test plays/s);
@@ -172,7 +174,7 @@ test('a message and a field lead to the event and the line that produced them', 
   await page.getByRole('slider').press('End');
   await stepBackTo(page, /receives requestVote/);
   expect(await page.locator('.event').innerText()).toContain('is part of the test');
-  await page.getByRole('button', { name: /sent in #/ }).press('Enter');
+  await page.locator('.event').getByRole('button', { name: /sent in #/ }).press('Enter');
   expect(await chosenEvent(page)).toContain('timer election fires');
   expect([await current.innerText(), await isInView(current)]).toEqual([expect.stringMatching(/send|broadcast/), true]);
 });
@@ -191,7 +193,7 @@ test('the violation and its lines are on the first screen, and each line leads t
 
 test('a handler that a crash cuts short shows nothing that may come after the crash', async () => {
   const page = await visitVariant('02-two-phase-commit', 'decided-is-said-once', 'output-cut-off');
-  expect(await chosenEvent(page), 'a wait opens where it begins').toContain('p1 restarts');
+  expect(await chosenEvent(page), 'a wait opens at what happened instead').toContain('p1 receives decision');
   for (const event of [/p1 crashes/, /crashes after 1 of 3 effects/]) {
     await stepBackTo(page, event);
     expect(await page.locator('.account').innerText()).toMatch(/Fields of p1 before #\d+.*outcomes: \{\}/s);
