@@ -174,7 +174,10 @@ test('a message and a field lead to the event and the line that produced them', 
   await page.getByRole('slider').press('End');
   await stepBackTo(page, /receives requestVote/);
   expect(await page.locator('.event').innerText()).toContain('is part of the test');
-  await page.locator('.event').getByRole('button', { name: /sent in #/ }).press('Enter');
+  await page
+    .locator('.event')
+    .getByRole('button', { name: /sent in #/ })
+    .press('Enter');
   expect(await chosenEvent(page)).toContain('timer election fires');
   expect([await current.innerText(), await isInView(current)]).toEqual([expect.stringMatching(/send|broadcast/), true]);
 });
