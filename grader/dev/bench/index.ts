@@ -15,6 +15,7 @@ const benchmarks: { readonly [name: string]: (options: BenchOptions) => Promise<
   step: async () => (await import('./step.ts')).step,
   pipeline: async () => (await import('./pipeline.ts')).pipeline,
   explore: async () => (await import('./exploring.ts')).exploring,
+  lines: async () => (await import('./lines.ts')).lines,
   rumours: async () => (await import('./rumours.ts')).rumours,
   'outage-10': async () => (await import('./outage.ts')).outage,
   nemesis: async () => (await import('./nemesis.ts')).correctPrograms,

@@ -30,7 +30,7 @@ export const lines: Benchmark = {
   },
 };
 
-export async function ranksOf(lab: string, { id, step }: Mistake): Promise<Ranks> {
+async function ranksOf(lab: string, { id, step }: Mistake): Promise<Ranks> {
   const program = readProgram(lab, { kind: 'mistake', id });
   const outcome = await gradeLocally({ lab, program, onlySteps: true, tests: [], quick: true, part: partOfStep(step) });
   const run = outcome.kind === 'graded' ? outcome.report.nextSteps?.[0]?.failure.counterexample : undefined;

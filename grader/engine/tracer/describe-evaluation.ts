@@ -53,7 +53,7 @@ export function describeCall(effect: Effect, nodes: readonly NodeId[], isBroadca
     case 'output':
       return `outputs ${typeOf(effect.value) || 'a value'}`;
     case 'set-timer':
-      return `sets the timer ${word(effect.name)} for ${Math.round(effect.ms * 1000) / 1000} ms`;
+      return `sets the timer ${word(effect.name)}`;
     case 'cancel-timer':
       return `cancels the timer ${word(effect.name)}`;
     case 'put':

@@ -3,7 +3,7 @@ import type { EffectKind } from '../trace/violation-data.ts';
 import type { DependenceGraph } from './dependence-graph.ts';
 import { type Evaluation, isObject } from './evaluation.ts';
 import type { Action } from './sites.ts';
-import type { SliceCriterion } from './slice.ts';
+import type { SliceCriterion } from './criterion.ts';
 
 export interface Skip {
   readonly branch: Evaluation;

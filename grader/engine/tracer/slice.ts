@@ -3,52 +3,30 @@
  * The whole slice is most of the program, so only the distances make it useful. What did not happen is explained by
  * the branches that skipped it, as in a relevant slice (Gyimóthy, Beszédes and Forgács, 1999).
  */
-import type { NodeId } from '#contract';
-import { eventOf, type Ref } from '../trace/events.ts';
+import { eventOf } from '../trace/events.ts';
 import type { SliceLine } from '../trace/provenance.ts';
-import type { EffectKind, Path } from '../trace/violation-data.ts';
+import type { Path } from '../trace/violation-data.ts';
 import { badValuesIn, originsOf } from './bad-values.ts';
+import type { SliceCriterion } from './criterion.ts';
 import type { DependenceGraph, Made } from './dependence-graph.ts';
 import { describeAlias, describeFailure, describeLine } from './describe-evaluation.ts';
 import { type Evaluation, evaluationsIn, isObject, lineOf, type Origin, operandOf, rootOf } from './evaluation.ts';
 import { SkippedCode } from './skipped-code.ts';
 
-/** What a failure is about. It is JSON data. Each `distance` is where the search starts from that item. */
-export interface SliceCriterion {
-  /** `paths`: the fields that are wrong. Without any, the effect should not have happened. */
-  readonly effects: readonly { readonly ref: Ref; readonly paths: readonly Path[]; readonly distance: number }[];
-  /** The status of an event's node after that event. */
-  readonly statuses: readonly { readonly event: number; readonly paths: readonly Path[]; readonly distance: number }[];
-  /** Handlers that matter as a whole. */
-  readonly handlers: readonly { readonly event: number; readonly distance: number }[];
-  /** An effect that was due between two events. `nodes`: where. It may have been for another node to cause it. */
-  readonly absent?: {
-    readonly kind: EffectKind;
-    readonly types: readonly string[];
-    readonly nodes: readonly NodeId[];
-    readonly from: number;
-    readonly to: number;
-    readonly distance: number;
-  };
-}
-
 /** The lengths of the edges, which `npm run bench -- lines` measures. */
 const lengths = {
   /** From a read to the line that computed the value, and to one that only passed it on. */
-  value: 1,
+  value: 0.5,
   copy: 0.25,
   /** From a read to the expression that chose its object, and its key. */
-  object: 2,
-  key: 1,
+  object: 1.5,
+  key: 0.5,
   /** From a write to the variable through which it was made. */
   alias: 0.5,
   /** From a read of a whole object to a recent change of it. */
-  write: 1,
-  /** From a statement to the condition that let it run, or else to the call or the message. */
-  control: 1.5,
-  call: 1.5,
-  /** From a condition to the one before it, as in a series of early returns. */
-  condition: 0.75,
+  write: 0.25,
+  /** From a statement to the condition, the call or the message that let it run. */
+  control: 0.5,
   /** From an exception to the call that it interrupted. */
   stack: 0.5,
   /** From a read to a branch that skipped a write to it. */
@@ -63,7 +41,7 @@ const lengths = {
 const inHandler = { action: 0.5, branch: 0.5, other: 2 };
 
 /** What is added to the distance of a line that seldom explains anything. The search passes through it for free. */
-const penalties = { copy: 1.5, dispatch: 3, status: 1.5, call: 1.5, initial: 1, constant: 1.5, sameStatement: 2 };
+const penalties = { copy: 1.5, dispatch: 3, status: 1.5, call: 1, initial: 1, constant: 1.5, sameStatement: 2 };
 
 /** The distance of a NaN or a misused `undefined` that the search does not reach, and what its origin gains. */
 const UNRELATED_BAD = 5;
@@ -234,7 +212,7 @@ class Search {
     for (const result of it.returns ?? []) followValue(result);
     for (const write of it.writes ?? []) follow(write, lengths.write);
     const { call, handler } = it.frame;
-    follow(it.guard ?? call ?? handler.trigger, controlLength(it));
+    follow(it.guard ?? call ?? handler.trigger, lengths.control);
     // The stack of an exception.
     if (!it.isFinished) follow(call, lengths.stack);
     for (const { branch, words } of this.skipped.writesBefore(it)) {
@@ -274,13 +252,6 @@ const originsIn = ({ by, copier, parts }: Origin): Evaluation[] => [
   ...[by, copier].filter((it) => it !== undefined),
   ...[...(parts?.values() ?? [])].flatMap(originsIn),
 ];
-
-function controlLength({ guard, site: { form, use } }: Evaluation): number {
-  if (guard === undefined) return lengths.call;
-  if (use.kind === 'condition') return lengths.condition;
-  // It is the condition that has chosen a constant, as in `if (isOld) return false`.
-  return form.kind === 'literal' && use.kind === 'return' ? lengths.copy : lengths.control;
-}
 
 function operandLength(it: Evaluation, operand: Evaluation): number {
   const { form } = it.site;

@@ -35,22 +35,22 @@ export interface WhereToLook {
 /** In the unit of `SliceLine.distance`. `npm run bench -- lines` measures them. */
 const weights = {
   /** The distance of a line that ran, but is not in the slice, and of one that did not run. */
-  unrelated: 7,
+  unrelated: 5,
   notRun: 9,
   /** What an edited line gains, and one next to a deletion. */
-  edited: 4.5,
-  neighbour: 3,
+  edited: 8,
+  neighbour: 5,
   /** An edit that breaks a step comes first, whether it ran or not. */
   regression: 20,
   /** What the origin of a NaN or an `undefined` gains, and the line that throws. */
-  origin: 3,
-  thrown: 5,
+  origin: 6,
+  thrown: 8,
   /** What the nearest line of the slice gains, so that a large edit cannot push it out. */
   nearest: 2,
   /** What a line with a warning gains. */
   warning: 4,
   /** The distance of an edited function that nothing calls. */
-  uncalled: -6,
+  uncalled: -10,
 };
 
 interface Candidate extends ShownLine {

@@ -5,7 +5,7 @@ import { effectOf, eventOf, type HandlerEvent, type Ref, sentOf } from '../../..
 import { ineffectiveDeliveries } from '../../../engine/trace/ineffective.ts';
 import { isRecord, typeOf } from '../../../engine/trace/short.ts';
 import { matchesPattern, type Path, valueOfEffect } from '../../../engine/trace/violation-data.ts';
-import type { SliceCriterion } from '../../../engine/tracer/slice.ts';
+import type { SliceCriterion } from '../../../engine/tracer/criterion.ts';
 import type { Counterexample } from '../report.ts';
 
 /** The distances at which the search starts from what is not the subject of the violation. */

@@ -5,7 +5,7 @@ import { isFault } from '../../../engine/trace/awaited.ts';
 import { type RunDetails, withDetails } from '../../../engine/trace/details.ts';
 import { eventOf } from '../../../engine/trace/events.ts';
 import { hashesOf } from '../../../engine/trace/same-run.ts';
-import type { SliceCriterion } from '../../../engine/tracer/slice.ts';
+import type { SliceCriterion } from '../../../engine/tracer/criterion.ts';
 import type { WorldTest } from '../../course/make-world.ts';
 import type { TraceRequest } from '../../sandbox/guest/trace.ts';
 import type { Counterexample } from '../report.ts';

@@ -11,7 +11,8 @@ import type { Place } from '../../../engine/trace/provenance.ts';
 import { DependenceGraph } from '../../../engine/tracer/dependence-graph.ts';
 import { describeLine } from '../../../engine/tracer/describe-evaluation.ts';
 import { type Evaluation, evaluationsIn, isSameLine, placeOf } from '../../../engine/tracer/evaluation.ts';
-import { type SliceCriterion, sliceOf } from '../../../engine/tracer/slice.ts';
+import type { SliceCriterion } from '../../../engine/tracer/criterion.ts';
+import { sliceOf } from '../../../engine/tracer/slice.ts';
 import type { BuiltProgram } from '../../compiler/program.ts';
 
 interface Scope {

@@ -9,7 +9,7 @@ import type { World } from '../../../engine/simulator/world.ts';
 import { type Details, GAP, type RunDetails } from '../../../engine/trace/details.ts';
 import type { HandlerEvent, TraceEvent } from '../../../engine/trace/events.ts';
 import { firstDifference, type RunHashes } from '../../../engine/trace/same-run.ts';
-import type { SliceCriterion } from '../../../engine/tracer/slice.ts';
+import type { SliceCriterion } from '../../../engine/tracer/criterion.ts';
 import { Tracer, type Tracing } from '../../../engine/tracer/tracer.ts';
 import type { BuiltProgram } from '../../compiler/program.ts';
 import { backendOf, makeWorld, type Run, type WorldTest } from '../../course/make-world.ts';
