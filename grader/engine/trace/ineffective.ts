@@ -22,9 +22,9 @@ const hasEffect = ({ effects, status, changes = [] }: HandlerEvent): boolean =>
   effects.some(({ kind }) => kind === 'write' || kind === 'put' || kind === 'output');
 
 /**
- * The deliveries of one type of message from one sender to a stuck node, up to the end of the run, none of which stores,
- * outputs or changes anything. A type that has never had an effect at that node is preferred, because heartbeats repeat
- * in a healthy run too. Empty if there is no such series.
+ * The deliveries of one type of message from one sender to a stuck node, up to the end of the run, none of which
+ * stores, outputs or changes anything. A type that has never had an effect at that node is preferred, because
+ * heartbeats repeat in a healthy run too. Empty if there is no such series.
  */
 export function ineffectiveDeliveries({ events, facts, wait, played = [] }: StuckRun): HandlerEvent[] {
   // A second fact is what happened instead, or too late, so the run is not stuck for lack of an effect.

@@ -1,4 +1,6 @@
-/** Finds the values that JavaScript makes where Python would raise an exception, and follows them to where they arose. */
+/**
+ * Finds the values that JavaScript makes where Python would raise an exception, and follows them to where they arose.
+ */
 import type { DependenceGraph } from './dependence-graph.ts';
 import { type Evaluation, evaluationsIn, isObject } from './evaluation.ts';
 

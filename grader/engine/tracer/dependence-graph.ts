@@ -10,7 +10,7 @@ import { isPrinting } from '../simulator/printing.ts';
 import { nameOfLog } from '../simulator/storage-view.ts';
 import { type Ref, refOf } from '../trace/events.ts';
 import type { SourceLine } from '../trace/provenance.ts';
-import { describeCall } from './describe-evaluation.ts';
+import { describeCall, type Setting } from './describe-evaluation.ts';
 import {
   argumentsOf,
   type Evaluation,
@@ -119,12 +119,12 @@ export class DependenceGraph implements SiteListener {
     return this.statements.get(event)?.findLast(isThere);
   }
 
-  /** Call it at the effect with this number, from 1. `nodes`: those of the world. */
-  noteEffect(effect: Effect, number: number, nodes: readonly NodeId[]): void {
+  /** Call it at the effect with this number, from 1. */
+  noteEffect(effect: Effect, number: number, setting: Setting): void {
     const by = this.open.at(-1);
     if (!this.isRecording || by === undefined || this.handler === undefined) return;
     const { form } = by.site;
-    by.effect ??= describeCall(effect, nodes, form.kind === 'call' && form.name === 'broadcast');
+    by.effect ??= describeCall(effect, setting, form.kind === 'call' && form.name === 'broadcast');
     const made = { by, origin: this.originOfEffect(effect, by), order: this.work };
     this.effects.set(refOf(this.handler.event, number), made);
     if (effect.kind === 'set-timer') this.node.timers.set(effect.name, by);

@@ -45,15 +45,21 @@ export function describeAlias(it: Evaluation): string {
   return only?.path.length === 0 ? `${only.name} is the same object as ${nameOf(it)}` : describeLine(it);
 }
 
-/** What a call does that has this effect. `nodes`: those of the world. */
-export function describeCall(effect: Effect, nodes: readonly NodeId[], isBroadcast: boolean): string {
+/** The nodes of the world, and whether it is that of a model check, in which the length of a timer means nothing. */
+export interface Setting {
+  readonly nodes: readonly NodeId[];
+  readonly isUntimed: boolean;
+}
+
+/** What a call does that has this effect. */
+export function describeCall(effect: Effect, { nodes, isUntimed }: Setting, isBroadcast: boolean): string {
   switch (effect.kind) {
     case 'send':
       return `sends ${typeOf(effect.message) || 'a message'} to ${isBroadcast ? 'its peers' : nodes[effect.to]}`;
     case 'output':
       return `outputs ${typeOf(effect.value) || 'a value'}`;
     case 'set-timer':
-      return `sets the timer ${word(effect.name)}`;
+      return `sets the timer ${word(effect.name)}${isUntimed ? '' : ` for ${Number(effect.ms.toFixed(3))} ms`}`;
     case 'cancel-timer':
       return `cancels the timer ${word(effect.name)}`;
     case 'put':

@@ -1,4 +1,6 @@
-/** Remembers, for each part of a program's objects, the evaluation that last wrote it. It never runs the program's code. */
+/**
+ * Remembers, for each part of a program's objects, the evaluation that last wrote it. It never runs the program's code.
+ */
 import { type Evaluation, isObject, type Origin } from './evaluation.ts';
 import { propertyOf } from './snapshot.ts';
 

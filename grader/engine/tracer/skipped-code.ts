@@ -1,9 +1,9 @@
 /** Finds the branches and `return` statements of a run that skipped code which may do something in particular. */
 import type { EffectKind } from '../trace/violation-data.ts';
+import type { SliceCriterion } from './criterion.ts';
 import type { DependenceGraph } from './dependence-graph.ts';
 import { type Evaluation, isObject } from './evaluation.ts';
 import type { Action } from './sites.ts';
-import type { SliceCriterion } from './criterion.ts';
 
 export interface Skip {
   readonly branch: Evaluation;

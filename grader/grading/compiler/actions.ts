@@ -3,7 +3,9 @@ import type { AnyNode } from 'acorn';
 import { type Action, mutators } from '../../engine/tracer/sites.ts';
 import { childrenOf, isFunction, isLoop, keyName, nodesIn, unparenthesised } from './syntax.ts';
 
-/** The methods of `#contract` that have an effect. `set` and `delete` have one only if their receiver is the storage. */
+/**
+ * The methods of `#contract` that have an effect. `set` and `delete` have one only if their receiver is the storage.
+ */
 const effects: ReadonlyMap<string, Action> = new Map([
   ['send', 'send'],
   ['broadcast', 'send'],

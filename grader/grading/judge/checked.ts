@@ -240,7 +240,9 @@ const PictureAfter = object({ event: Type.Integer(), picture: Picture });
 const run = {
   events: Type.Array(TraceEvent),
   pictures: Type.Optional(Type.Array(PictureAfter)),
-  call: Type.Optional(object({ args: Type.Array(Json), notes: Type.Array(Note), slice: Type.Optional(Type.Array(SliceLine)) })),
+  call: Type.Optional(
+    object({ args: Type.Array(Json), notes: Type.Array(Note), slice: Type.Optional(Type.Array(SliceLine)) }),
+  ),
 };
 
 /** Replaces some properties of an object's schema with stricter schemas of the same types. */

@@ -41,11 +41,19 @@ function codeLinesOf(source: string): CodeLine[] {
 /** A line of nothing but brackets and `else` does nothing by itself. */
 const isCode = ({ tokens }: CodeLine): boolean => /[^{}()[\]]/.test(tokens.replace('else', ''));
 
-export function editsBetween(before: Texts, after: Texts): EditedLine[] {
-  return Object.entries(after).flatMap(([file, text]) => {
-    const old = Object.hasOwn(before, file) ? before[file] : '';
-    return old === text ? [] : editsIn(file, codeLinesOf(old ?? ''), codeLinesOf(text));
-  });
+/** `watch` draws its screen many times for each report. By the two versions. */
+const known = new WeakMap<Texts, WeakMap<Texts, readonly EditedLine[]>>();
+
+export function editsBetween(before: Texts, after: Texts): readonly EditedLine[] {
+  const ofBefore = known.get(before) ?? new WeakMap<Texts, readonly EditedLine[]>();
+  const edits =
+    ofBefore.get(after) ??
+    Object.entries(after).flatMap(([file, text]) => {
+      const old = Object.hasOwn(before, file) ? before[file] : '';
+      return old === text ? [] : editsIn(file, codeLinesOf(old ?? ''), codeLinesOf(text));
+    });
+  known.set(before, ofBefore.set(after, edits));
+  return edits;
 }
 
 function editsIn(file: string, before: readonly CodeLine[], after: readonly CodeLine[]): EditedLine[] {

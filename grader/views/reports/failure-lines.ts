@@ -75,7 +75,9 @@ function callerWords(place: Place | undefined): string {
   return ` Line ${place.line} was reached through ${texts.length === 1 ? 'line' : 'lines'} ${listOf(texts)}.`;
 }
 
-/** For a run that is stuck although messages keep arriving. Nothing is said unless the run has every change of a field. */
+/**
+ * For a run that is stuck although messages keep arriving. Nothing is said unless the run has every change of a field.
+ */
 function repeatWords(run: Counterexample): string | undefined {
   const { events } = run;
   const handlers = events.filter((it): it is HandlerEvent => it.kind === 'handler');

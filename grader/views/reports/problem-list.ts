@@ -1,16 +1,14 @@
 /** Formats a report as a compiler would, for an editor: `FILE:LINE:COLUMN: SEVERITY: MESSAGE`, one problem per line. */
-import type { HandlerEvent } from '../../engine/trace/events.ts';
 import { harmless } from '../../engine/trace/text.ts';
 import type { Counterexample, GradeReport } from '../../grading/judge/report.ts';
 import type { Program } from '../../grading/loader/program.ts';
 import { showCommand, sourceFolder } from './commands.ts';
-import { mainFunctionOf } from './executed.ts';
-import { filesOfNodes } from './handlers.ts';
 import { placeOfStep, stepWords } from './next-step.ts';
 import { showsOnlyProblems } from './problems.ts';
 import { scoreWords } from './text.ts';
 import { openRules, type Topic, topicsOf } from './topics.ts';
 import { todosOf, todoText } from './unstarted.ts';
+import { whereToLook } from './where-to-look.ts';
 
 interface Place {
   readonly file: string;
@@ -24,7 +22,7 @@ export function renderProblemList(report: GradeReport, files: Program['files']):
   const problemLine = ({ file, line, column = 1 }: Place, severity: string, message: string) =>
     harmless(`${folder}/${file}:${Math.max(1, line)}:${Math.max(1, column)}: ${severity}: ${message}`);
   // Only the first failure has a run. The others are usually its symptoms, so they are listed in the same file.
-  const [first] = report.failures.flatMap(({ counterexample }) => handlerOf(counterexample) ?? []);
+  const [first] = report.failures.flatMap(({ counterexample }) => firstLineOf(counterexample) ?? []);
   const [anyFile = ''] = files.keys();
   const fallback = { file: first?.file ?? anyFile, line: 1 };
   const topicProblems = (topic: Topic): string[] => {
@@ -34,13 +32,14 @@ export function renderProblemList(report: GradeReport, files: Program['files']):
       case 'failure': {
         const { id, because, where, counterexample } = topic.failure;
         const message = `${where ? '' : `${id}: `}${because} To see why: ${showCommand(report, id)}`;
-        return [problemLine(where ?? handlerOf(counterexample) ?? fallback, 'error', message)];
+        return [problemLine(where ?? firstLineOf(counterexample) ?? fallback, 'error', message)];
       }
       case 'next-step': {
         const { step } = topic;
         const todo = step.isAttempted ? undefined : step.todos[0];
         const message = `${stepWords(step)} ${step.title}: ${todo?.text ?? step.failure.because}`;
-        return [problemLine(placeOfStep(step), step.isAttempted ? 'error' : 'info', message)];
+        const line = step.isAttempted && !step.failure.where ? firstLineOf(step.failure.counterexample) : undefined;
+        return [problemLine(line ?? placeOfStep(step), step.isAttempted ? 'error' : 'info', message)];
       }
       case 'todo':
         return todosOf(report, topic.part).map((it) =>
@@ -60,15 +59,4 @@ export function renderProblemList(report: GradeReport, files: Program['files']):
   return `${[...new Set([...problems, ...topicsOf(report).flatMap(topicProblems)]), ...rest].join('\n')}\n`;
 }
 
-/** A violation has no line, so this finds the last of the student's handlers that ran up to its facts. */
-function handlerOf(counterexample: Counterexample | null): Place | undefined {
-  const { events = [], facts = [] } = counterexample ?? {};
-  const end = facts.at(-1)?.event ?? Number.POSITIVE_INFINITY;
-  const ran = events.filter((it): it is HandlerEvent => it.kind === 'handler' && it.n <= end);
-  const fileOf = filesOfNodes(ran);
-  const last = ran.findLast(({ node }) => fileOf.has(node));
-  const file = last && fileOf.get(last.node);
-  if (last === undefined || file === undefined) return undefined;
-  const main = mainFunctionOf(last);
-  return { file: main?.file ?? file, line: main?.from ?? 1 };
-}
+const firstLineOf = (run: Counterexample | null): Place | undefined => (run ? whereToLook(run).lines[0] : undefined);

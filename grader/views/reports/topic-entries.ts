@@ -68,6 +68,7 @@ export function topicEntries(
   const diagnose = (subject?: Failure | 'untested') => diagnosticEntries(report, typeErrors, subject, style);
   const engineNoteOf = (id: string) =>
     entry.sentence(`${engine} says`, sanitised(engineNotes.find((it) => it.failure === id)?.text, style.unicode));
+  const versionsFor = (id: string) => ({ files, baselines: baselines[id], warnings: report.warnings });
   switch (topic.kind) {
     case 'bonus':
       return { ...noEntries, claim: bonusEntries(report, topic.part) };
@@ -81,7 +82,7 @@ export function topicEntries(
       const others = diagnose(step.isAttempted ? step.failure : undefined);
       return {
         ...noEntries,
-        claim: stepEntries(report, step, engineNoteOf(step.check.id), others, { files, baselines: baselines[step.id] }),
+        claim: stepEntries(report, step, engineNoteOf(step.check.id), others, versionsFor(step.id)),
       };
     }
     case 'failure': {
@@ -94,8 +95,7 @@ export function topicEntries(
       }
       // Once the lesson is over, a step that breaks comes after the failures of its part.
       const step = nextStepOf(report, topic.part.id)?.id;
-      const versions = { files, baselines: baselines[step ?? topic.part.id] };
-      const lines = failureLines(test.counterexample, versions, step);
+      const lines = failureLines(test.counterexample, versionsFor(step ?? topic.part.id), step);
       return {
         claim: claimEntries(test.counterexample, verdict, engineNoteOf(id), id, lines),
         advice: [...others, ...causeEntries(test.counterexample)],

@@ -110,7 +110,7 @@ export function whereToLook(
 function editsOf(
   files: Texts | undefined,
   baselines: readonly Baseline[],
-): { baseline?: Baseline; edits: EditedLine[] } {
+): { baseline?: Baseline; edits: readonly EditedLine[] } {
   for (const baseline of files === undefined ? [] : baselines) {
     const edits = editsBetween(baseline.files, files ?? {});
     if (edits.length > 0) return { baseline, edits };

@@ -1,6 +1,7 @@
 /** What a lab's page on the site knows, and what passes between the page and its workers. */
-import type { Site } from '../../engine/tracer/sites.ts';
+
 import { type Static, Type } from '@sinclair/typebox';
+import type { Site } from '../../engine/tracer/sites.ts';
 import { givenFiles, type Manifest } from '../../grading/course/manifest.ts';
 import type { Asked, EngineNote } from '../../grading/judge/api.ts';
 import * as checked from '../../grading/judge/checked.ts';
@@ -109,9 +110,13 @@ export const Built = Type.Object({
     literals: Type.Record(Type.String(), Type.Array(Type.Object({ type: Type.String(), keys: Names }))),
     stateless: Type.Boolean(),
     probed: Type.Optional(
-      Type.Object({ code: Type.String(), probes: Type.Array(Probe), prints: Type.Array(PrintProbe),
- // The page only passes them from the compiler to the judge, and never shows them.
- sites: Type.Array(Type.Unsafe<Site>(Type.Object({}))) }),
+      Type.Object({
+        code: Type.String(),
+        probes: Type.Array(Probe),
+        prints: Type.Array(PrintProbe),
+        // The page only passes them from the compiler to the judge, and never shows them.
+        sites: Type.Array(Type.Unsafe<Site>(Type.Object({}))),
+      }),
     ),
   }),
   problems: Type.Array(checked.Problem),

@@ -34,7 +34,7 @@ function entriesOf(shown: ShownReport, topic: Exclude<Topic, { kind: 'problems' 
 /** The lines of the program that a topic points to, the most important first. */
 export function linesOfTopic(shown: ShownReport, topic: Topic): ShownLine[] {
   const bare = ({ file, line }: Place) => (line ? [{ file, line, text: '' }] : []);
-  if (topic.kind === 'problems') return inSourceOrder(shown.report.problems).slice(0, 1).flatMap(bare);
+  if (topic.kind === 'problems') return problemsOf(shown.report).slice(0, 1).flatMap(bare);
   const lines = shownLinesIn(entriesOf(shown, topic).claim);
   const failure = failureOf(topic);
   return lines.length > 0 || !failure?.where || failure.verdict === 'todo' ? lines : bare(failure.where);

@@ -8,10 +8,10 @@ import type { NodeState } from '../../../engine/simulator/node-state.ts';
 import type { Details } from '../../../engine/trace/details.ts';
 import { eventOf, type HandlerEvent, type RanFunction, type Ref, refOf, sentOf } from '../../../engine/trace/events.ts';
 import type { Place } from '../../../engine/trace/provenance.ts';
+import type { SliceCriterion } from '../../../engine/tracer/criterion.ts';
 import { DependenceGraph } from '../../../engine/tracer/dependence-graph.ts';
 import { describeLine } from '../../../engine/tracer/describe-evaluation.ts';
 import { type Evaluation, evaluationsIn, isSameLine, placeOf } from '../../../engine/tracer/evaluation.ts';
-import type { SliceCriterion } from '../../../engine/tracer/criterion.ts';
 import { sliceOf } from '../../../engine/tracer/slice.ts';
 import type { BuiltProgram } from '../../compiler/program.ts';
 
@@ -21,6 +21,7 @@ interface Scope {
   /** Whether an event is recorded even in a long run. */
   readonly isImportant: (event: number) => boolean;
   readonly criterion: SliceCriterion | undefined;
+  readonly isUntimed: boolean;
 }
 
 /** `DependenceGraph.work` for the events of a run in order, and in all. An evaluation takes about 300 bytes. */
@@ -60,7 +61,8 @@ export class Provenance {
       const { actions } = boot;
       program.onBoot?.(boot);
       this.boots.set(actions.node.id, boot);
-      actions.onEffect = (effect) => graph.noteEffect(effect, actions.node.run.effects.length, actions.world.nodes);
+      const setting = { nodes: actions.world.nodes, isUntimed: this.scope.isUntimed };
+      actions.onEffect = (effect) => graph.noteEffect(effect, actions.node.run.effects.length, setting);
     };
     return { ...program, onBoot, start: (hooks) => program.start({ ...hooks, sites }) };
   }

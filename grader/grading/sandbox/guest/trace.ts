@@ -75,6 +75,7 @@ export function traceRun(
     handler: () => (world.event > last ? undefined : handlers.at(-1)),
     isImportant: (n) => n > last - LAST_EVENTS_RECORDED || important.includes(n),
     criterion,
+    isUntimed: test.kind === 'model-check',
   });
   const placeOfChange: Tracing['placeOfChange'] = (owner, path) => provenance.placeOfChange(owner, path);
   const tracing = { files: built.own, wants, wantsNotes, placeOfChange, onDetails };
