@@ -347,7 +347,9 @@ test("the editor's task finds violations, exceptions and refused code", async ()
   const { regexp, file, line, severity } = tasks[0].problemMatcher.pattern;
   const found = [];
   for (const program of [reportsTwice, onAnswer('message.no.such()'), onAnswer('Date.now()')]) {
-    const text = renderProblemList(await inGuest(program, { test: 'late-answers' }), program.files);
+    const text = renderProblemList(await inGuest(program, { test: 'late-answers' }), {
+      files: Object.fromEntries(program.files),
+    });
     const match = new RegExp(regexp, 'm').exec(text) ?? [];
     found.push(`${match[severity]} ${match[file]} ${match[line]}`);
   }

@@ -6,7 +6,7 @@ import { started } from '#dev/commands';
 import { copyCourse } from '#dev/course-copy';
 import { ownFilesOf } from '../grading/loader/program.ts';
 import { readProgram } from '../grading/loader/read-program.ts';
-import type { Texts } from '../grading/work/history.ts';
+import type { Texts } from '../grading/work/lab.ts';
 import { unpoolBaselines } from '../grading/work/text-pool.ts';
 
 const root = copyCourse();

@@ -13,9 +13,9 @@ import {
   type History,
   historyAfter,
   noHistory,
-  type Texts,
   withStart,
 } from '../grading/work/history.ts';
+import type { Texts } from '../grading/work/lab.ts';
 import { historyIn, storedHistory } from '../grading/work/stored-history.ts';
 
 /**

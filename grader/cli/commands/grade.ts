@@ -190,7 +190,7 @@ async function showReport(
   const file = () => {
     if (args.format === 'json') return renderJson(report);
     if (args.format === 'junit') return junitOf(report);
-    if (args.format === 'problems') return renderProblemList(report, program.files);
+    if (args.format === 'problems') return renderProblemList(report, notes);
     return renderText(report, { width: 80, color: false, unicode: true, ...options });
   };
   const page = () =>

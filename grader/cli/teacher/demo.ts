@@ -3,7 +3,7 @@ import { diffComm } from 'node-diff3';
 import { CourseError } from '../../grading/course/errors.ts';
 import type { Asked } from '../../grading/judge/api.ts';
 import { loadVariants } from '../../grading/loader/load-variants.ts';
-import { ownFilesOf, type Program } from '../../grading/loader/program.ts';
+import type { Program } from '../../grading/loader/program.ts';
 import { shownInKit } from '../../grading/loader/root.ts';
 import { playCommand, shortLab } from '../../views/reports/commands.ts';
 import { count, plural, styleOf } from '../../views/reports/style.ts';
@@ -62,7 +62,7 @@ export async function demo(args: DemoArguments, context: Context): Promise<ExitC
     if (failed === undefined) return exit.interrupted;
     const failure = failed.failures.find(({ counterexample }) => counterexample !== null)?.counterexample;
     if (!failure) throw new CourseError(`${variant.caughtBy} finds no counterexample. ${advice}`);
-    terminal.out(`${renderBriefly(failure, { ...lookOf(terminal), files: ownFilesOf(wrong) })}\n`);
+    terminal.out(`${renderBriefly(failure, lookOf(terminal))}\n`);
   } finally {
     terminal.status(null);
     await judge.close();

@@ -168,11 +168,6 @@ test('a legend is not cut off, and explains only what the picture has', async ()
   expect(text).toMatch(/\(1 \{s1,s2,s3\}\) .* A configuration reads/);
 });
 
-test('the code of the event that the likely cause cites is named', async () => {
-  const { text } = await graded(GOSSIP, 'has-all-up-to-its-time', { test: 'scripted-mail' });
-  expect(text).toMatch(/Likely cause .*#(\d+).* Ran in #\1 [^#]*`resolve`/);
-});
-
 test('an election that starts too late is not said to be missing', async () => {
   const { text } = await graded(ELECTION, 'rival-resets-candidate', { test: 'every-case' });
   expect(text).toMatch(/to start an election, since #\d+\. That happens only in #\d+/);

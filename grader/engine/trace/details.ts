@@ -84,7 +84,11 @@ const isUnreached: Check = (it) =>
   hasShape(
     it,
     { ranges: isListOf((range) => hasShape(range, rangeFields)), prints: isListOf(isLine) },
-    { functions: isListOf((fn) => hasShape(fn, { ...rangeFields, name: isString })) },
+    {
+      functions: isListOf((fn) =>
+        hasShape(fn, { ...rangeFields, name: isString, isUsed: (it) => typeof it === 'boolean' }),
+      ),
+    },
   );
 
 /** Notes and details come from guests and from files, and neither is trusted. */

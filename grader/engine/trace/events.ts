@@ -72,8 +72,8 @@ export interface RanFunction {
 /** The student's code that no handler of a whole run executed. */
 export interface Unreached {
   readonly ranges: readonly { readonly file: string; readonly from: number; readonly to: number }[];
-  /** The functions that were never called. Absent in a run that version 1.0 saved. */
-  readonly functions?: readonly Omit<RanFunction, 'lines' | 'values'>[];
+  /** Those that were never called. `isUsed`: some code names it. Absent in a run that version 1.0 saved. */
+  readonly functions?: readonly (Omit<RanFunction, 'lines' | 'values'> & { readonly isUsed: boolean })[];
   /** The statements that print. */
   readonly prints: readonly { readonly file: string; readonly line: number }[];
 }

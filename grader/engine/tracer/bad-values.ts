@@ -33,13 +33,14 @@ export function originsOf(bad: Evaluation): Evaluation[] {
   const isSame = ({ value, isFinished, site }: Evaluation) =>
     isFinished && Object.is(value, bad.value) && (value !== undefined || site.use.kind !== 'key');
   let origin = bad;
-  for (;;) {
+  for (const seen = new Set([bad]); ; seen.add(origin)) {
     const { source, returns = [], operands } = origin;
-    const next = [source, ...returns, ...operands].find((it) => it !== undefined && isSame(it));
+    const next = [source, ...returns, ...operands].find((it) => it !== undefined && isSame(it) && !seen.has(it));
     if (next === undefined) break;
     origin = next;
   }
-  const input =
-    bad.value === undefined ? undefined : origin.operands.find((it) => it.isFinished && it.value === undefined);
-  return input === undefined ? [origin] : [origin, ...originsOf(input)];
+  // The program means this string.
+  if (typeof bad.value === 'string' && origin.site.form.kind === 'literal') return [];
+  const input = origin.operands.find((it) => it.isFinished && it.value === undefined);
+  return bad.value === undefined || input === undefined ? [origin] : [origin, ...originsOf(input)];
 }

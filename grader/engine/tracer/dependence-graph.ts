@@ -69,11 +69,14 @@ export class DependenceGraph implements SiteListener {
   readonly effects = new Map<Ref, Made>();
   /** By event. */
   readonly statuses = new Map<number, Made>();
+  /** The events in which a pattern has assigned to a member, as in `[this.a, this.b] = …`. */
+  readonly unrecordedWrites = new Set<number>();
   /** The evaluations so far, and the parts of objects that were read to describe their values. */
   work = 0;
   private readonly nodes = new Map<NodeId, NodeRecord>();
   /** By event: the first evaluation that a crash took back, and the statement that it interrupted. */
   private readonly crashes = new Map<number, { order: number; statement: Evaluation | undefined }>();
+  private readonly incomplete = new Set<number>();
   private readonly storages = new WeakSet<object>();
   /** The evaluations that have begun and not finished, outermost first. */
   private open: Evaluation[] = [];
@@ -106,14 +109,15 @@ export class DependenceGraph implements SiteListener {
     this.handler = undefined;
   }
 
-  /** Whether the last handler was recorded to its end. */
-  get isComplete(): boolean {
-    return this.work <= this.workMax;
+  /** Whether the handler was recorded to its end, if at all. Otherwise what a line did last is not known. */
+  isComplete(event: number): boolean {
+    return !this.incomplete.has(event);
   }
 
-  /** Call it after a handler has failed at this line. Returns what it was evaluating. */
+  /** Call it after a handler has failed at this line. Returns what it was evaluating, if that was recorded. */
   failedAt(line: SourceLine, event: number): Evaluation | undefined {
-    const innermost = this.isComplete ? this.open.at(-1) : undefined;
+    if (!this.isComplete(event)) return undefined;
+    const innermost = this.open.at(-1);
     const isThere = (it: Evaluation) => isSameLine(it.site, line) || isSameLine(rootOf(it).site, line);
     if (innermost?.frame.handler.event === event && isThere(innermost)) return innermost;
     return this.statements.get(event)?.findLast(isThere);
@@ -122,7 +126,7 @@ export class DependenceGraph implements SiteListener {
   /** Call it at the effect with this number, from 1. */
   noteEffect(effect: Effect, number: number, setting: Setting): void {
     const by = this.open.at(-1);
-    if (!this.isRecording || by === undefined || this.handler === undefined) return;
+    if (!this.records() || by === undefined || this.handler === undefined) return;
     const { form } = by.site;
     by.effect ??= describeCall(effect, setting, form.kind === 'call' && form.name === 'broadcast');
     const made = { by, origin: this.originOfEffect(effect, by), order: this.work };
@@ -152,7 +156,7 @@ export class DependenceGraph implements SiteListener {
 
   enter(fn: number): void {
     const form = this.sites[fn]?.form;
-    if (!this.isRecording || form?.kind !== 'function') return;
+    if (!this.records() || form?.kind !== 'function') return;
     const call = this.open.at(-1);
     this.frame = this.newFrame(fn, call);
     const given = call === undefined ? [] : argumentsOf(call);
@@ -169,7 +173,7 @@ export class DependenceGraph implements SiteListener {
 
   begin(number: number): number {
     const site = this.sites[number];
-    if (!this.isRecording || site === undefined) return IGNORED;
+    if (!this.records() || site === undefined) return IGNORED;
     const around = site.parent === undefined ? undefined : this.sites[site.parent];
     const parent = around && this.open.findLast((it) => it.site === around);
     const frame = parent?.frame ?? this.frameOf(site.owner);
@@ -194,7 +198,7 @@ export class DependenceGraph implements SiteListener {
   }
 
   finish(begun: number, value: unknown): void {
-    const place = begun === IGNORED || !this.isRecording ? -1 : this.open.findLastIndex((it) => it.order === begun);
+    const place = begun === IGNORED || !this.records() ? -1 : this.open.findLastIndex((it) => it.order === begun);
     const evaluation = this.open[place];
     if (evaluation === undefined) return;
     this.open.length = place;
@@ -210,8 +214,13 @@ export class DependenceGraph implements SiteListener {
     this.work += parts;
   }
 
-  private get isRecording(): boolean {
-    return this.handler !== undefined && this.isComplete && !isPrinting();
+  /** Stops once the handler has done too much. */
+  private records(): boolean {
+    if (this.handler !== undefined && this.work > this.workMax) {
+      this.incomplete.add(this.handler.event);
+      this.stop();
+    }
+    return this.handler !== undefined && !isPrinting();
   }
 
   private newFrame(fn: number, call: Evaluation | undefined, variables = new Map<number, Origin>()): Frame {
@@ -245,7 +254,7 @@ export class DependenceGraph implements SiteListener {
   private noteCondition(number: number, evaluation: Evaluation): void {
     const { conditions } = evaluation.frame;
     const { use } = evaluation.site;
-    if (use.kind === 'condition' && use.isLoop) evaluation.isEmpty = !conditions.get(number)?.value;
+    if (use.kind === 'condition' && use.isLoop) evaluation.isEmpty = !use.isAfterBody && !conditions.get(number)?.value;
     if (use.kind === 'condition' || use.kind === 'switch' || use.kind === 'loop') conditions.set(number, evaluation);
   }
 
@@ -280,13 +289,14 @@ export class DependenceGraph implements SiteListener {
       case 'assign-variables': {
         const [first] = form.bindings;
         if (form.reads && first !== undefined) it.source = this.originOf(first)?.by;
+        if (form.hasMembers) this.unrecordedWrites.add(it.frame.handler.event);
         return this.bind(form.bindings, { by: it }, it.value);
       }
       case 'assign-member':
       case 'delete': {
         const key = form.name ?? operandOf(it, 'key')?.value;
         if (form.kind === 'assign-member' && form.reads) it.source = this.partOf(object, key)?.by;
-        return heap.write(object?.value, key, it, form.kind === 'delete' ? undefined : it.value);
+        return heap.write(object?.value, key, it, form.kind === 'assign-member' ? it.value : undefined);
       }
       case 'object':
       case 'array':
@@ -313,7 +323,9 @@ export class DependenceGraph implements SiteListener {
         this.node.fields.set(use.name, it);
         return;
       case 'return':
-        if (call?.returns !== undefined && call.returns.length < RETURNS_MAX) call.returns.push(it);
+        // A generator returns long after its call has finished.
+        if (call?.isFinished === false && call.returns !== undefined && call.returns.length < RETURNS_MAX)
+          call.returns.push(it);
         if (call === undefined && handler.isStatus)
           this.statuses.set(handler.event, { by: it, origin: this.heap.copyOf(it.value, it), order: this.work });
         return;
@@ -371,6 +383,8 @@ export class DependenceGraph implements SiteListener {
       if (name === 'get' || name === 'has') this.readPart(it, receiver, first);
       else if (name === 'clear') this.heap.writeAll(object, it);
       else if (mutators.has(name)) this.heap.write(object, first, it, second);
+      // It may well explain a failure, but it has changed nothing.
+      if (name === 'delete' && it.value === false) it.isWrite = false;
     } else this.readStored(it, object, name, [first, second]);
   }
 

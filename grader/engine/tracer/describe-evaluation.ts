@@ -4,7 +4,7 @@ import { isIterator } from '../base/iterators.ts';
 import type { Effect } from '../simulator/effects.ts';
 import { typeOf, word } from '../trace/short.ts';
 import { shorten } from '../trace/text.ts';
-import { argumentsOf, type Evaluation, isObject, isSameLine, operandOf } from './evaluation.ts';
+import { argumentsOf, type Evaluation, evaluationsIn, isObject, isSameLine, operandOf, rootOf } from './evaluation.ts';
 import type { Access } from './sites.ts';
 import { primitiveText } from './snapshot.ts';
 
@@ -15,8 +15,10 @@ const VALUE_MAX = 60;
 
 /** `focus`: the part of the line that matters most, whose operands come first. */
 export function describeLine(focus: Evaluation): string {
-  if (!focus.isFinished) return withOperands(`calls ${nameOf(focus)}`, focus);
-  if (focus.parent?.isFinished === false && focus.parent.returns !== undefined) return describeLine(focus.parent);
+  const interrupted = interruptedCallIn(focus.isFinished ? focus.parent : focus);
+  if (interrupted !== undefined && isSameLine(interrupted.site, focus.site))
+    return withOperands(`calls ${nameOf(interrupted)}`, interrupted);
+  if (!focus.isFinished) return '';
   let whole = focus;
   while (whole.parent?.isFinished && isSameLine(whole.parent.site, focus.site)) whole = whole.parent;
   const { start, call } = whole.frame;
@@ -30,14 +32,23 @@ export function describeLine(focus: Evaluation): string {
   // As in `if (isOld) return;`. A loop's condition says little about its body.
   const isGuarded =
     guard?.site.use.kind === 'condition' && !guard.site.use.isLoop && isSameLine(guard.site, whole.site);
-  return isGuarded && whole.parent === undefined ? `${describeLine(guard)}, so it ${asClause(whole, text)}` : text;
+  const isAction = ['statement', 'return', 'throw'].includes(whole.site.use.kind) && !isInline;
+  return isGuarded && isAction ? `${describeLine(guard)}, so it ${asClause(whole, text)}` : text;
+}
+
+/** The call of one of the program's functions that was under way when an exception ended this evaluation. */
+function interruptedCallIn(it: Evaluation | undefined): Evaluation | undefined {
+  if (it === undefined || it.isFinished) return undefined;
+  const isCall = it.returns !== undefined && (it.site.form.kind === 'call' || it.site.form.kind === 'new');
+  return interruptedCallIn(it.operands.at(-1)) ?? (isCall ? it : undefined);
 }
 
 /** For the evaluation in which a handler threw. */
-export const describeFailure = (it: Evaluation): string =>
-  it.isFinished || (!isRead(it) && it.site.form.kind !== 'assign-member')
-    ? describeLine(it)
-    : withOperands(`fails in ${nameOf(it)}`, it);
+export function describeFailure(it: Evaluation): string {
+  if (it.isFinished) return describeLine(it);
+  const hasName = isRead(it) || ['assign-member', 'new'].includes(it.site.form.kind);
+  return withOperands(hasName ? `fails in ${nameOf(it)}` : 'fails', it);
+}
 
 /** For a declaration that gives an object a second name. */
 export function describeAlias(it: Evaluation): string {
@@ -80,6 +91,8 @@ export function describeCall(effect: Effect, { nodes, isUntimed }: Setting, isBr
   }
 }
 
+const isOfThis = (it: Evaluation): boolean => operandOf(it, 'object')?.site.form.kind === 'this';
+
 /** An assignment has no verb of its own. */
 const asClause = ({ site }: Evaluation, text: string): string =>
   site.form.kind.startsWith('assign') && site.use.kind === 'statement' ? `sets ${text}` : text;
@@ -109,8 +122,7 @@ function headOf(it: Evaluation): string {
     case 'return':
       if (use.isBare) return 'returns';
       // As in `return this.send(…)`, which is only short for two statements.
-      if (it.value === undefined && form.kind === 'call' && operandOf(it, 'object')?.site.form.kind === 'this')
-        return actionOf(it);
+      if (it.value === undefined && form.kind === 'call' && isOfThis(it)) return actionOf(it);
       return `returns ${value}`;
     case 'statement':
       return actionOf(it);
@@ -122,6 +134,10 @@ function headOf(it: Evaluation): string {
 function actionOf(it: Evaluation): string {
   const { form } = it.site;
   if (it.effect !== undefined) return it.effect;
+  if ('isOptional' in form && it.returns === undefined && !it.isWrite) {
+    const isSkipped = operandOf(it, 'object')?.isFinished && operandOf(it, 'object')?.value == null;
+    return isSkipped ? 'does nothing' : `evaluates to ${textOf(it)}`;
+  }
   if (form.kind === 'call' || form.kind === 'new') return `calls ${nameOf(it)}`;
   if (form.kind === 'delete') return `deletes ${nameOf(it)}`;
   if (form.kind === 'assign-member' || (form.kind === 'assign-variables' && form.bindings[0]?.path.length === 0))
@@ -198,7 +214,7 @@ function nameOf(it: Evaluation): string {
     case 'new': {
       const given = argumentsOf(it);
       const isWhole = given.length === form.count && given.every(({ isFinished }) => isFinished);
-      return `${accessText(it, form)}(${isWhole ? given.map(innerText).join(', ') : '…'})`;
+      return `${form.kind === 'new' ? 'new ' : ''}${accessText(it, form)}(${isWhole ? given.map(innerText).join(', ') : '…'})`;
     }
     default:
       return it.isFinished ? innerText(it) : '(…)';
@@ -211,7 +227,15 @@ function accessText(it: Evaluation, { name, object }: Access): string {
   const isThis = owner?.site.form.kind === 'this';
   const start = owner === undefined ? object : isThis ? 'this' : nameOf(owner);
   if (name === undefined) return `${start}[${key?.isFinished ? innerText(key) : '…'}]`;
-  return start === undefined || isThis ? name : `${start}.${name}`;
+  return start === undefined || (isThis && !hasVariable(rootOf(it), name)) ? name : `${start}.${name}`;
+}
+
+/** Whether a statement declares, assigns or reads a variable of this name, which must not be taken for a field. */
+function hasVariable(statement: Evaluation, name: string): boolean {
+  return evaluationsIn(statement).some(({ site: { form, use } }) => {
+    const bindings = [...('bindings' in form ? form.bindings : []), ...('bindings' in use ? use.bindings : [])];
+    return (form.kind === 'variable' ? [form.variable, ...bindings] : bindings).some((it) => it.name === name);
+  });
 }
 
 function innerText(it: Evaluation): string {

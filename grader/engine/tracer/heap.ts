@@ -1,6 +1,7 @@
 /**
  * Remembers, for each part of a program's objects, the evaluation that last wrote it. It never runs the program's code.
  */
+import { DEPTH_MAX } from '../trace/details.ts';
 import { type Evaluation, isObject, type Origin } from './evaluation.ts';
 import { propertyOf } from './snapshot.ts';
 
@@ -85,19 +86,27 @@ export class Heap {
   }
 
   /** The last write to what these keys lead to: to one of them, or to anything inside the last. */
-  lastWrite(object: unknown, keys: readonly string[], depth = 0): Evaluation | undefined {
-    const entry = this.entryOf(object);
-    const [key, ...rest] = keys;
-    if (!isObject(object) || depth === COPY_MAX.depth) return undefined;
-    const inside = (name: unknown) => {
-      const part = entry?.parts.get(name);
-      const value = part?.value ?? memberOf(object, name);
-      return [part?.by, this.lastWrite(value, rest, depth + 1)];
+  lastWrite(object: unknown, keys: readonly string[]): Evaluation | undefined {
+    let last: Evaluation | undefined;
+    let left = COPY_MAX.parts;
+    const consider = (it: Evaluation | undefined) => {
+      if (it?.isWrite && it.order > (last?.order ?? -1)) last = it;
     };
-    // Without the limit, a large state would be walked for each of its changes.
-    const names = key === undefined ? [...(entry?.parts.keys() ?? [])].slice(-WRITES_MAX) : [key];
-    const all = [entry?.whole, ...(key === undefined ? (entry?.writes ?? []) : []), ...names.flatMap(inside)];
-    return all.reduce((last, it) => (it?.isWrite && it.order > (last?.order ?? -1) ? it : last), undefined);
+    const search = (value: unknown, [key, ...rest]: readonly string[], depth: number) => {
+      if (!isObject(value) || depth > DEPTH_MAX || left-- <= 0) return;
+      const entry = this.entryOf(value);
+      consider(entry?.whole);
+      if (key === undefined) for (const it of entry?.writes ?? []) consider(it);
+      for (const name of key === undefined ? (entry?.parts.keys() ?? []) : [key]) {
+        if (left-- <= 0) return;
+        const part = entry?.parts.get(name);
+        consider(part?.by);
+        search(part?.value ?? memberOf(value, name), rest, depth + 1);
+      }
+    };
+    search(object, keys, 0);
+    // A later write may be among those that were not searched.
+    return left < 0 ? undefined : last;
   }
 
   private entryOf(object: unknown): Entry | undefined {

@@ -33,6 +33,8 @@ export interface Access {
   readonly name?: string;
   /** How the object is written, if it is not a site: `Math`. */
   readonly object?: string;
+  /** For a call or a `delete`: a `?.` may skip it. */
+  readonly isOptional?: boolean;
 }
 
 interface Assignment {
@@ -55,7 +57,12 @@ export type Form =
   /** `count`: how many arguments it has in the source. A function or a spread among them is not an `argument`. */
   | ({ readonly kind: 'call' | 'new'; readonly count: number } & Access)
   | ({ readonly kind: 'assign-member' } & Assignment & Access)
-  | ({ readonly kind: 'assign-variables'; readonly bindings: readonly Binding[] } & Assignment)
+  /** `hasMembers`: its pattern also assigns to members, which are not followed. */
+  | ({
+      readonly kind: 'assign-variables';
+      readonly bindings: readonly Binding[];
+      readonly hasMembers: boolean;
+    } & Assignment)
   | { readonly kind: 'this' | 'literal' | 'object' | 'array' | 'other' };
 
 /** What the code around the expression does with its value. */
@@ -81,6 +88,8 @@ export type Use =
   | {
       readonly kind: 'condition';
       readonly isLoop: boolean;
+      /** Set for `do … while`. */
+      readonly isAfterBody?: boolean;
       readonly ifTrue: readonly Action[];
       readonly ifFalse: readonly Action[];
     }

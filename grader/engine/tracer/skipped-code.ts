@@ -7,7 +7,7 @@ import type { Action } from './sites.ts';
 
 export interface Skip {
   readonly branch: Evaluation;
-  /** Follows "skips code that may". */
+  /** Follows "skips code that may" or "no further iteration can". */
   readonly words: string;
 }
 

@@ -22,15 +22,17 @@ const lengths = {
   object: 1.5,
   key: 0.5,
   /** From a write to the variable through which it was made. */
-  alias: 0.5,
+  alias: 0,
   /** From a read of a whole object to a recent change of it. */
   write: 0.25,
   /** From a statement to the condition, the call or the message that let it run. */
   control: 0.5,
+  /** The same from a declaration or an operand. If its value is wrong, it matters less why it was computed. */
+  controlOfValue: 2,
   /** From an exception to the call that it interrupted. */
   stack: 0.5,
   /** From a read to a branch that skipped a write to it. */
-  skipped: 1.5,
+  skipped: 1,
   /** From an effect to its fields. */
   field: 1,
   /** From an effect to its other fields, if some are known to be wrong. */
@@ -152,7 +154,10 @@ class Search {
     if (this.graph.isUndone(it)) return 'the node crashes before it gets here';
     if (it === this.thrown) return describeFailure(it);
     const skips = this.skips.get(rootOf(it));
-    if (skips !== undefined) return `${describeLine(rootOf(it))}, and skips code that may ${skips}`;
+    const root = rootOf(it);
+    const hasLooped = root.site.use.kind === 'condition' && root.site.use.isLoop && !root.isEmpty;
+    if (skips !== undefined)
+      return `${describeLine(root)}, ${hasLooped ? 'so no further iteration can' : 'and skips code that may'} ${skips}`;
     return this.aliases.has(it) ? describeAlias(it) : describeLine(it);
   }
 
@@ -212,11 +217,12 @@ class Search {
     for (const result of it.returns ?? []) followValue(result);
     for (const write of it.writes ?? []) follow(write, lengths.write);
     const { call, handler } = it.frame;
-    follow(it.guard ?? call ?? handler.trigger, lengths.control);
+    const isValue = it.parent !== undefined || it.site.use.kind === 'declaration';
+    follow(it.guard ?? call ?? handler.trigger, isValue ? lengths.controlOfValue : lengths.control);
     // The stack of an exception.
     if (!it.isFinished) follow(call, lengths.stack);
     for (const { branch, words } of this.skipped.writesBefore(it)) {
-      if (!this.skips.has(branch) && !this.distances.has(branch)) this.skips.set(branch, words);
+      if (!this.skips.has(branch)) this.skips.set(branch, words);
       follow(branch, lengths.skipped);
     }
   }
@@ -270,7 +276,7 @@ function operandLength(it: Evaluation, operand: Evaluation): number {
       return it.effect !== undefined || it.source !== undefined ? lengths.key : 0;
     case 'property':
     case 'element':
-      return form.kind === 'object' ? lengths.key : lengths.alias;
+      return form.kind === 'object' ? lengths.key : lengths.value;
     default:
       return 0;
   }

@@ -24,11 +24,16 @@ export const snapshotOf = (value: unknown): Value => new Snapshot(true).of(value
 
 /** How much of a value is read for a text that stands beside a line of code. */
 const BRIEF = { parts: 12, characters: 48 };
+/** Listing this many keys takes about as long as reading one value. */
+const KEYS_PER_PART = 16;
 
 /** A short text for an object. `parts`: how many values and keys had to be read. */
 export function briefText(value: object): { readonly text: string; readonly parts: number } {
   const snapshot = new Snapshot(false, undefined, BRIEF.parts);
-  return { text: valueText(snapshot.of(value), BRIEF.characters), parts: snapshot.parts + snapshot.keys };
+  return {
+    text: valueText(snapshot.of(value), BRIEF.characters),
+    parts: snapshot.parts + Math.floor(snapshot.keys / KEYS_PER_PART),
+  };
 }
 
 /** The size of an array, a Map or a Set, and otherwise undefined. `ofKeys`: how many keys `for … in` finds in it. */

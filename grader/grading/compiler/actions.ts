@@ -1,7 +1,7 @@
 /** What a piece of code may do, so that a report can point to the branch that skipped it. See `Action`. */
 import type { AnyNode } from 'acorn';
 import { type Action, mutators } from '../../engine/tracer/sites.ts';
-import { childrenOf, isFunction, isLoop, keyName, nodesIn, unparenthesised } from './syntax.ts';
+import { childrenOf, isFunction, isLoop, keyName, unparenthesised } from './syntax.ts';
 
 /**
  * The methods of `#contract` that have an effect. `set` and `delete` have one only if their receiver is the storage.
@@ -18,15 +18,19 @@ const effects: ReadonlyMap<string, Action> = new Map([
   ['put', 'store'],
 ]);
 
+/** A longer list keeps the actions that come first. Without a limit, a program's sites could grow quadratically. */
+const ACTIONS_MAX = 64;
+
 const known = new WeakMap<AnyNode, readonly Action[]>();
 
-export function actionsIn(code: readonly (AnyNode | null | undefined)[]): Action[] {
-  const actionsOf = (node: AnyNode) => {
-    const actions = known.get(node) ?? nodesIn(node).flatMap(ownActionsOf);
-    known.set(node, actions);
-    return actions;
-  };
-  return [...new Set(code.flatMap((node) => (node ? actionsOf(node) : [])))];
+export const joined = (lists: readonly (readonly Action[])[]): Action[] =>
+  [...new Set(lists.flat())].slice(0, ACTIONS_MAX);
+
+export function actionsIn(node: AnyNode | null | undefined): readonly Action[] {
+  if (!node) return [];
+  const actions = known.get(node) ?? joined([ownActionsOf(node), ...childrenOf(node).map(actionsIn)]);
+  known.set(node, actions);
+  return actions;
 }
 
 function ownActionsOf(node: AnyNode): Action[] {
@@ -70,4 +74,14 @@ export function mayJump(node: AnyNode | null | undefined, isInLoop = false): boo
   if (node.type === 'BreakStatement' || node.type === 'ContinueStatement') return !isInLoop;
   const isInside = isInLoop || isLoop(node) || node.type === 'SwitchStatement';
   return childrenOf(node).some((child) => !child.type.endsWith('Expression') && mayJump(child, isInside));
+}
+
+export type Jump = 'return' | 'break' | 'continue';
+
+/** The jump with which a statement always ends. A `throw` does not count, because the function may catch it. */
+export function jumpOf(node: AnyNode | null | undefined): Jump | undefined {
+  if (node?.type === 'BlockStatement') return jumpOf(node.body.at(-1));
+  if (node?.type === 'ReturnStatement') return 'return';
+  if (node?.type === 'BreakStatement') return 'break';
+  return node?.type === 'ContinueStatement' ? 'continue' : undefined;
 }

@@ -6,7 +6,7 @@ import { evade } from './evade.ts';
 import { checkImports, exportsOf, importedFiles } from './imports.ts';
 import { instrument, type Positions } from './instrument.ts';
 import { literalsOf } from './literals.ts';
-import { fieldPlaces, memberNames } from './members.ts';
+import { fieldPlaces, memberNames, usedNamesIn } from './members.ts';
 import { checkPrintOnly } from './print-only.ts';
 import { printsIn } from './prints.ts';
 import { canBeProbed, probesIn, withoutProbes } from './probes.ts';
@@ -176,7 +176,13 @@ async function link(input: BuildInput, sources: ReadonlyMap<string, SourceFile>)
     literals: literalsOf({ own, imports }, handedIn, prints),
     stateless,
     ...(isProbed && {
-      probed: { code, probes: ordinary.map(([, it]) => it), prints: printing.map(([, it]) => it), sites: sites.list },
+      probed: {
+        code,
+        probes: ordinary.map(([, it]) => it),
+        prints: printing.map(([, it]) => it),
+        sites: sites.list,
+        usedNames: usedNamesIn([...sources.values()]),
+      },
     }),
   };
   if (input.sourceRoot === undefined) return program;

@@ -1,5 +1,6 @@
 /** The members that a program's classes and objects declare. */
-import { placeOf, type SourceFile } from './source-file.ts';
+import { boundNames, resolveNames } from './scope.ts';
+import { placeOf, type SourceFile, writtenName } from './source-file.ts';
 import { keyName, nodesIn } from './syntax.ts';
 
 /** The names of all methods, fields and properties in a file. */
@@ -19,4 +20,19 @@ export function fieldPlaces(sources: readonly SourceFile[]): { readonly [field: 
     }
   }
   return places;
+}
+
+/** The names that the files read as members or as variables, or export. Only a computed key can reach any other. */
+export function usedNamesIn(sources: readonly SourceFile[]): string[] {
+  const names = sources.flatMap((source) => [
+    ...resolveNames(source.ast).references.map(({ id }) => writtenName(source, id)),
+    ...nodesIn(source.ast).flatMap((node) => {
+      if (node.type === 'MemberExpression') return keyName(node) ?? [];
+      const declaration = node.type === 'ExportNamedDeclaration' ? node.declaration : undefined;
+      if (declaration?.type === 'VariableDeclaration')
+        return declaration.declarations.flatMap(({ id }) => boundNames(id)).map(({ name }) => name);
+      return declaration?.id.name ?? [];
+    }),
+  ]);
+  return [...new Set(names)];
 }

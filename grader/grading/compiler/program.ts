@@ -32,6 +32,8 @@ export interface ProbedProgram {
   /** Their numbers follow those of `probes`. */
   readonly prints: readonly PrintProbe[];
   readonly sites: readonly Site[];
+  /** `usedNamesIn` for all files, including the given ones. */
+  readonly usedNames: readonly string[];
 }
 
 export interface BuiltProgram {

@@ -7,6 +7,7 @@
 import type { AnyNode, CallExpression, Identifier, MemberExpression, NewExpression, Property } from 'acorn';
 import {
   type Access,
+  type Action,
   type Binding,
   type Form,
   OUTSIDE,
@@ -14,11 +15,19 @@ import {
   type Use,
   type Variable,
 } from '../../engine/tracer/sites.ts';
-import { actionsIn, mayJump } from './actions.ts';
+import { actionsIn, type Jump, joined, jumpOf, mayJump } from './actions.ts';
 import { startOf } from './probes.ts';
 import { type Declaration, type Names, resolveNames } from './scope.ts';
 import { placeOf, type SourceFile, writtenName } from './source-file.ts';
-import { childrenOf, type FunctionNode, isFunction, keyName, mayShortCircuit, unparenthesised } from './syntax.ts';
+import {
+  childrenOf,
+  type FunctionNode,
+  isFunction,
+  keyName,
+  mayShortCircuit,
+  nodesIn,
+  unparenthesised,
+} from './syntax.ts';
 
 /** The sites of a whole program. */
 export class Sites {
@@ -41,11 +50,13 @@ interface Context {
   readonly guard?: number | undefined;
   /** Set inside a link of an optional chain. It has no site, so its parts are mere operands of the whole chain. */
   readonly isInLink?: boolean;
-  /** The statements that a jump from here would skip. */
-  readonly rest: readonly AnyNode[];
 }
 
-const outside: Context = { owner: OUTSIDE, rest: [] };
+/** What each kind of jump from a statement would skip. */
+type Rest = Readonly<Record<Jump, readonly Action[]>>;
+const noRest: Rest = { return: [], break: [], continue: [] };
+
+const outside: Context = { owner: OUTSIDE };
 const operand: Use = { kind: 'operand' };
 
 const useIn = ({ isInLink }: Context, kind: 'object' | 'key' | 'argument' | 'element' | 'spread'): Use =>
@@ -68,20 +79,26 @@ class SiteFinder {
     this.declarations = new Map(this.names.declarations.map((it) => [it.id, it.scope.names.get(it.id.name) ?? it]));
   }
 
-  statements(list: readonly AnyNode[], context: Context): void {
+  statements(list: readonly AnyNode[], context: Context, rest = noRest): void {
+    const following: (readonly Action[])[] = [[]];
+    for (const node of list.toReversed()) following.push(joined([actionsIn(node), following.at(-1) ?? []]));
     let { guard } = context;
     for (const [place, node] of list.entries()) {
-      const condition = this.statement(node, { ...context, guard, rest: [...list.slice(place + 1), ...context.rest] });
-      if (condition !== undefined && mayJump(node)) guard = condition;
+      const after = (jump: Jump) => joined([following[list.length - 1 - place] ?? [], rest[jump]]);
+      const own = mayJump(node)
+        ? { return: after('return'), break: after('break'), continue: after('continue') }
+        : noRest;
+      const condition = this.statement(node, { ...context, guard }, own);
+      if (condition !== undefined && own !== noRest) guard = condition;
     }
   }
 
   /** Returns the site of the statement's condition, if it has one. */
-  private statement(node: AnyNode | null | undefined, context: Context): number | undefined {
+  private statement(node: AnyNode | null | undefined, context: Context, rest = noRest): number | undefined {
     if (!node || this.printing.has(node)) return undefined;
     switch (node.type) {
       case 'BlockStatement':
-        this.statements(node.body, context);
+        this.statements(node.body, context, rest);
         break;
       case 'ExpressionStatement':
         this.expression(node.expression, context, { kind: 'statement' });
@@ -90,7 +107,7 @@ class SiteFinder {
         this.expression(node.argument, context, { kind: 'throw' });
         break;
       case 'ReturnStatement': {
-        const use = { kind: 'return', skips: actionsIn(context.rest), isBare: !node.argument } as const;
+        const use = { kind: 'return', skips: rest.return, isBare: !node.argument } as const;
         if (node.argument) this.expression(node.argument, context, use);
         else this.sites.values.set(node, this.add(node, context, { kind: 'literal' }, use));
         break;
@@ -102,19 +119,21 @@ class SiteFinder {
         break;
       case 'IfStatement': {
         const skipped = (taken: AnyNode | null | undefined, other: AnyNode | null | undefined) => {
-          const done = actionsIn([taken]).filter((it) => it.startsWith('write:'));
-          const rest = mayJump(taken) && !mayJump(other) ? context.rest : [];
-          return actionsIn([other, ...rest]).filter((it) => !done.includes(it));
+          const done = actionsIn(taken).filter((it) => it.startsWith('write:'));
+          const jump = jumpOf(taken);
+          const following = jump === undefined || jump === jumpOf(other) ? [] : rest[jump];
+          return joined([actionsIn(other), following]).filter((it) => !done.includes(it));
         };
         const { test, consequent, alternate } = node;
         const use = { ifTrue: skipped(consequent, alternate), ifFalse: skipped(alternate, consequent) };
         const guard = this.expression(test, context, { kind: 'condition', isLoop: false, ...use });
-        for (const branch of [consequent, alternate]) this.statement(branch, { ...context, guard });
+        for (const branch of [consequent, alternate]) this.statement(branch, { ...context, guard }, rest);
         return guard;
       }
       case 'SwitchStatement': {
         const guard = this.expression(node.discriminant, context, { kind: 'switch' });
-        for (const { consequent } of node.cases) this.statements(consequent, { ...context, guard });
+        for (const { consequent } of node.cases)
+          this.statements(consequent, { ...context, guard }, { ...rest, break: [] });
         return guard;
       }
       case 'ForStatement':
@@ -123,10 +142,16 @@ class SiteFinder {
         const { init, update } = node.type === 'ForStatement' ? node : { init: null, update: null };
         if (init?.type === 'VariableDeclaration') this.statement(init, context);
         else if (init) this.expression(init, context, { kind: 'statement' });
-        const use = { kind: 'condition', isLoop: true, ifTrue: [], ifFalse: actionsIn([node.body]) } as const;
+        const use = {
+          kind: 'condition',
+          isLoop: true,
+          ifTrue: [],
+          ifFalse: actionsIn(node.body),
+          ...(node.type === 'DoWhileStatement' && { isAfterBody: true }),
+        } as const;
         const guard = node.test ? this.expression(node.test, context, use) : context.guard;
         if (update) this.expression(update, { ...context, guard }, { kind: 'statement' });
-        this.statement(node.body, { ...context, guard });
+        this.statement(node.body, { ...context, guard }, { ...noRest, return: rest.return });
         return guard;
       }
       case 'ForOfStatement':
@@ -136,17 +161,18 @@ class SiteFinder {
           kind: 'loop',
           isIn: node.type === 'ForInStatement',
           bindings: this.bindingsIn(target),
-          skips: actionsIn([node.body]),
+          skips: actionsIn(node.body),
         } as const;
         const guard = this.expression(node.right, context, use);
-        this.statement(node.body, { ...context, guard });
+        this.statement(node.body, { ...context, guard }, { ...noRest, return: rest.return });
         return guard;
       }
       case 'TryStatement':
-        for (const block of [node.block, node.handler?.body, node.finalizer]) this.statement(block, context);
+        for (const block of [node.block, node.handler?.body, node.finalizer]) this.statement(block, context, rest);
         break;
       case 'LabeledStatement':
-        return this.statement(node.body, context);
+        // A `break` may leave only this statement.
+        return this.statement(node.body, context, { ...rest, break: [] });
       case 'ExportNamedDeclaration':
       case 'ExportDefaultDeclaration':
         return this.statement(node.declaration, context);
@@ -174,11 +200,11 @@ class SiteFinder {
   private function(fn: FunctionNode, name: string, context: Context): void {
     this.functions.set(fn, this.sites.list.length);
     const parameters = fn.params.map((it) => this.bindingsIn(it));
-    const form = { kind: 'function', name, parameters, actions: actionsIn([fn.body]) } as const;
-    const owner = this.add(fn, { owner: context.owner, rest: [] }, form, operand);
+    const form = { kind: 'function', name, parameters, actions: actionsIn(fn.body) } as const;
+    const owner = this.add(fn, { owner: context.owner }, form, operand);
     this.sites.bodies.set(fn.body, owner);
-    if (fn.body.type === 'BlockStatement') this.statements(fn.body.body, { owner, rest: [] });
-    else this.expression(fn.body, { owner, rest: [] }, { kind: 'return', skips: [], isBare: false });
+    if (fn.body.type === 'BlockStatement') this.statements(fn.body.body, { owner });
+    else this.expression(fn.body, { owner }, { kind: 'return', skips: [], isBare: false });
   }
 
   /** Returns the number of its site. An operand gets one only if it reads, calls, builds or assigns something. */
@@ -198,7 +224,7 @@ class SiteFinder {
     }
     const site = this.add(whole, context, form, use, needs);
     this.sites.values.set(whole, site);
-    this.operands(node, { owner: context.owner, parent: site, rest: [] });
+    this.operands(node, { owner: context.owner, parent: site });
     return site;
   }
 
@@ -223,17 +249,21 @@ class SiteFinder {
         return {
           kind: node.type === 'NewExpression' ? 'new' : 'call',
           count: node.arguments.length,
+          ...optionalOf(node),
           ...this.accessOf(node.callee),
         };
       case 'UnaryExpression':
-        return node.operator === 'delete' ? { kind: 'delete', ...this.accessOf(node.argument) } : { kind: 'other' };
+        return node.operator === 'delete'
+          ? { kind: 'delete', ...optionalOf(node.argument), ...this.accessOf(node.argument) }
+          : { kind: 'other' };
       case 'AssignmentExpression':
       case 'UpdateExpression': {
         const target = unparenthesised(node.type === 'UpdateExpression' ? node.argument : node.left);
         const isPostfix = node.type === 'UpdateExpression' && !node.prefix;
         const how = { reads: node.operator !== '=', step: isPostfix ? (node.operator === '++' ? 1 : -1) : 0 };
         if (target.type === 'MemberExpression') return { kind: 'assign-member', ...how, ...this.accessOf(target) };
-        return { kind: 'assign-variables', ...how, bindings: this.bindingsIn(target) };
+        const hasMembers = nodesIn(target).some(({ type }) => type === 'MemberExpression');
+        return { kind: 'assign-variables', ...how, hasMembers, bindings: this.bindingsIn(target) };
       }
       default:
         return { kind: 'other' };
@@ -378,6 +408,9 @@ class SiteFinder {
     return list.length - 1;
   }
 }
+
+const optionalOf = (node: AnyNode): Pick<Access, 'isOptional'> =>
+  mayShortCircuit(withoutChain(node)) ? { isOptional: true } : {};
 
 function withoutChain(given: AnyNode): AnyNode {
   const node = unparenthesised(given);

@@ -151,7 +151,7 @@ export const TraceEvent = schemaOf<EngineTraceEvent>()(
       unreached: Type.Optional(
         object({
           ranges: Type.Array(object(range)),
-          functions: Type.Optional(Type.Array(object({ ...range, name: Type.String() }))),
+          functions: Type.Optional(Type.Array(object({ ...range, name: Type.String(), isUsed: Type.Boolean() }))),
           prints: Type.Array(Where),
         }),
       ),

@@ -35,13 +35,14 @@ function gradingOf(code: Code, run: Run = 'quick', remark = '', suiteHash = 'tes
     const id = stepsOf(part).find((step) => !passes(code, step, run));
     return id === undefined ? [] : ({ id, part } as NextStep); // the history reads nothing else
   });
+  const verdict = run === 'hangs' ? 'stopped' : run === 'broken' ? 'rejected' : undefined;
   const report: GradeReport = {
     ...sample,
     suiteHash,
     seeds: { ...sample.seeds, kind: run === 'full' ? 'local' : 'quick', only: run === 'seed' ? 7 : null },
     asked: { part: null, test: run === 'test' ? 'one' : null },
     problems: run === 'broken' ? [{ file: 'c.ts', line: 1, column: 1, text: '', fix: '', source: '' }] : [],
-    tests: run === 'hangs' ? [{ ...sample.tests[0]!, verdict: 'stopped' }] : [],
+    tests: verdict === undefined ? [] : PARTS.map((part) => ({ ...sample.tests[0]!, part, verdict })),
     parts: PARTS.map((id) => ({ ...sample.parts[0]!, id, buildsOn: [], of: 1, points: Number(passes(code, id, run)) })),
     nextSteps,
     lesson: { steps: STEPS.map((id) => ({ id, bonus: false, isDone: passes(code, id, run) })), waiting: [] },
@@ -195,4 +196,10 @@ test('damaged data is no reason to crash', () => {
     }),
   );
   expect(historyIn(undefined)).toEqual(noHistory);
+});
+
+test('a part that cannot run does not keep the others from being recorded', () => {
+  const broken = gradingOf('rrtt', 'broken');
+  const report = { ...broken.report, tests: broken.report.tests.filter(({ part }) => part === 'B') };
+  expect(baselinesAfter('A2', { ...broken, report }, gradingOf('rwtt'))[0]).toBe('A2@0');
 });

@@ -8,8 +8,6 @@ import { areSameFiles, type Texts } from './lab.ts';
 import { mergeSkeleton } from './merge.ts';
 import { isPartDone, isWhole } from './parts-done.ts';
 
-export type { Texts };
-
 /** An earlier version of the program. */
 export interface Baseline {
   readonly files: Texts;
@@ -117,13 +115,16 @@ function lastPassOf(history: History, id: string, report: GradeReport): Pass | u
 
 /** The ids of the steps and parts of which the report is certain. */
 function verdictsIn(report: GradeReport): { readonly passed: string[]; readonly failed: string[] } {
-  const hasRun = report.problems.length === 0 && report.tests.every(({ verdict }) => verdict !== 'stopped');
-  if (!isWhole(report) || !hasRun) return { passed: [], failed: [] };
+  if (!isWhole(report) || report.tests.some(({ verdict }) => verdict === 'stopped')) return { passed: [], failed: [] };
+  const hasRun = (id: string) => !report.tests.some((it) => it.part === partOfStep(id) && it.verdict === 'rejected');
   const stepsDone = report.lesson?.steps.filter(({ isDone }) => isDone) ?? [];
   const parts = (isDone: boolean) => report.parts.filter((part) => isPartDone(report, part, []) === isDone);
   return {
-    passed: [...stepsDone, ...parts(true)].map(({ id }) => id).sort(),
-    failed: [...(report.nextSteps ?? []), ...parts(false)].map(({ id }) => id),
+    passed: [...stepsDone, ...parts(true)]
+      .map(({ id }) => id)
+      .filter(hasRun)
+      .sort(),
+    failed: [...(report.nextSteps ?? []), ...parts(false)].map(({ id }) => id).filter(hasRun),
   };
 }
 

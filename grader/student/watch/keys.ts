@@ -6,6 +6,7 @@ import { runOfTopic } from '../../views/reports/opened-run.ts';
 import type { SideEffect } from './events.ts';
 import { nextDepth, open, start } from './grading.ts';
 import {
+  firstLineOf,
   hintsFor,
   isStale,
   partToPlay,
@@ -115,7 +116,7 @@ function topicKeys(state: WatchState): Key[] {
     };
     keys.push(key(['n', ...csi('C')], 'n next', turn(1)), key(csi('D'), undefined, turn(-1)));
   }
-  const { where } = topic;
+  const where = firstLineOf(state) ?? topic.where;
   if (where && !givenFiles(lab).includes(where.file)) {
     const line = Math.max(1, where.line);
     keys.push(key(['e'], 'e edit', () => send(state, { kind: 'edit', lab, file: where.file, line })));

@@ -1,16 +1,19 @@
 /** The state of `watch`, and values derived from it. */
 
+import type { SourceLine } from '../../engine/trace/provenance.ts';
 import { type Hints, hintsOf, stepHints } from '../../grading/course/hints.ts';
 import type { Lesson } from '../../grading/course/lesson.ts';
 import type { Manifest } from '../../grading/course/manifest.ts';
 import type { Progress } from '../../grading/judge/api.ts';
 import type { GradeReport } from '../../grading/judge/report.ts';
 import type { Logbook } from '../../grading/loader/logbook.ts';
+import { shownLinesIn } from '../../views/reports/code-marks.ts';
 import type { Milestone } from '../../views/reports/milestone.ts';
 import { runOfTopic } from '../../views/reports/opened-run.ts';
 import { passedTestOf } from '../../views/reports/passed-run.ts';
 import { showsOnlyProblems } from '../../views/reports/problems.ts';
-import type { Standing } from '../../views/reports/style.ts';
+import { type Standing, styleOf } from '../../views/reports/style.ts';
+import { topicEntries } from '../../views/reports/topic-entries.ts';
 import { type Topic, topicsOf } from '../../views/reports/topics.ts';
 import type { Depth, View, WatchEffect, WatchOutcome } from './events.ts';
 
@@ -80,6 +83,14 @@ export function topics(state: WatchState): readonly Topic[] {
 export function topicOf(state: WatchState): Topic | undefined {
   const all = topics(state);
   return all.find(({ id }) => id === state.chosen) ?? all[0];
+}
+
+/** The first line of the program that the topic's failure is shown with. */
+export function firstLineOf(state: WatchState): SourceLine | undefined {
+  const { outcome, view } = state;
+  const topic = topicOf(state);
+  if (outcome?.kind !== 'graded' || topic === undefined || topic.kind === 'problems') return undefined;
+  return shownLinesIn(topicEntries(outcome.report, topic, outcome, styleOf(view)).claim)[0];
 }
 
 /** The part that was just finished, or else the one being worked on. */

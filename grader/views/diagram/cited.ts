@@ -1,10 +1,11 @@
 /** The events that a report's words point to, and that its diagram must therefore draw. */
 import { citedEvents } from '../../engine/trace/describe.ts';
+import { eventOf } from '../../engine/trace/events.ts';
 import { ineffectiveDeliveries } from '../../engine/trace/ineffective.ts';
 import type { Counterexample } from '../../grading/judge/report.ts';
 
 export type CitingRun = Pick<Counterexample, 'events' | 'facts' | 'focus' | 'wait'> &
-  Partial<Pick<Counterexample, 'cause' | 'because' | 'diagnosis' | 'played'>>;
+  Partial<Pick<Counterexample, 'cause' | 'because' | 'diagnosis' | 'played' | 'violation'>>;
 
 export function citedIn(run: CitingRun): number[] {
   const { events, facts, focus, wait, because, diagnosis, cause } = run;
@@ -12,7 +13,9 @@ export function citedIn(run: CitingRun): number[] {
     citedEvents(sentence ?? ''),
   );
   const [repeated] = ineffectiveDeliveries(run);
+  const { subject } = run.violation ?? {};
   const numbers = new Set([
+    subject && eventOf(subject.ref),
     ...facts.map(({ event }) => event),
     focus,
     ...inWords,

@@ -20,7 +20,7 @@ import { type DrawnRun, drawnEvents, type KeyEvents, keyEvents, predecessors } f
 import { waitEvents } from '../diagram/wait-events.ts';
 import { pictureLines } from '../picture/lines.ts';
 import { gradeCommand } from './commands.ts';
-import { type Entry, entry, type LinesEntry, placeText } from './entries.ts';
+import { type Entry, editMarkWords, entry, type LinesEntry, placeText } from './entries.ts';
 import { unprintedWords, unreadWords } from './executed.ts';
 import { type FailureLines, failureLines } from './failure-lines.ts';
 import { clip, countRepeats, hang, padEnd } from './layout.ts';
@@ -80,10 +80,9 @@ export function counterexampleLines(
   ];
 }
 
-const noLines: FailureLines = { regression: [], evidence: [] };
-
 /** The run with one line for each event, and then the verdict, which is where a terminal leaves the reader. */
 export function briefLines(run: Counterexample, verdict: Verdict, style: Style): string[] {
+  const withoutLines = { regression: [], evidence: entry.source('Where', run.where) };
   const drawn = drawnEvents(run);
   const isBoot = (it: TraceEvent) => it.kind === 'handler' && it.cause.kind === 'start' && !isFault(it);
   const numbers = new Set(run.events.filter((it) => drawn.has(it.n) && !isBoot(it)).map(({ n }) => n));
@@ -92,7 +91,7 @@ export function briefLines(run: Counterexample, verdict: Verdict, style: Style):
   return [
     ...(diagram.length === 0 ? [] : [...captionLines(run.caveat, style), ...diagram, '']),
     ...entryLines(
-      [...claimEntries(run, verdict, [], run.property, noLines), ...entry.sentence('Likely cause', run.cause)],
+      [...claimEntries(run, verdict, [], run.property, withoutLines), ...entry.sentence('Likely cause', run.cause)],
       style,
     ),
   ];
@@ -348,7 +347,7 @@ export function entryLines(entries: readonly Entry[], style: Style, folder = '')
 
 function linesCaption({ since }: LinesEntry): string {
   if (since === undefined) return 'these lines, and what happened at them:';
-  return `these lines (+ marks your changes since ${since.length === 1 ? `part ${since}` : since} worked):`;
+  return `these lines (+ ${editMarkWords(since)}):`;
 }
 
 export function runWords(test: FailedTest): string {

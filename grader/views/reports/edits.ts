@@ -1,7 +1,7 @@
 /** Finds what a student has changed since an earlier version, apart from comments, layout and prints. */
 import { diffIndices } from 'node-diff3';
-import type { Texts } from '../../grading/work/history.ts';
-import { tokensOf } from './tokens.ts';
+import type { Texts } from '../../grading/work/lab.ts';
+import { type Token, tokensOf } from './tokens.ts';
 
 /** A line that is new or changed, or the one next to code that was deleted. */
 export interface EditedLine {
@@ -23,7 +23,11 @@ interface CodeLine {
   readonly text: string;
 }
 
-const isPrint = (tokens: string): boolean => /^(console\.\w+|this\.note)\(/.test(tokens);
+/** Whether a line only prints: it has no second statement, and assigns nothing. */
+function isPrint(line: readonly Token[]): boolean {
+  const code = line.map(({ kind, text }) => (kind === 'comment' || kind === 'string' ? '' : text)).join('');
+  return /^\s*(console\.\w+|this\.note)\([^;]*\);?\s*$/.test(code) && !/\+\+|--|[^=!<>]=[^=>]/.test(code);
+}
 
 function codeLinesOf(source: string): CodeLine[] {
   const texts = source.split(/\r?\n/);
@@ -33,9 +37,9 @@ function codeLinesOf(source: string): CodeLine[] {
         if (kind === 'comment') return '';
         return kind === 'string' ? text.replace(/^"|"$/g, "'") : text.replace(/[\s;,]/g, '');
       });
-      return { line: place + 1, tokens: words.join(''), text: texts[place]?.trim() ?? '' };
+      return { line: place + 1, tokens: isPrint(line) ? '' : words.join(''), text: texts[place]?.trim() ?? '' };
     })
-    .filter(({ tokens }) => tokens !== '' && !isPrint(tokens));
+    .filter(({ tokens }) => tokens !== '');
 }
 
 /** A line of nothing but brackets and `else` does nothing by itself. */

@@ -33,6 +33,22 @@ export interface LinesEntry {
   readonly since?: string | undefined;
 }
 
+/** What the `+` in front of a line means. */
+export const editMarkWords = (since: string): string =>
+  `marks your changes since ${since.length === 1 ? `part ${since}` : since} worked`;
+
+const REMOVED_MAX = 3;
+
+/** The code that an edit has removed, as rows to show below its line. Only the first has a label. */
+export function removedRows({ removed = [], isEdited }: ShownLine): { label: string; code: string; isCut: boolean }[] {
+  const label = isEdited ? 'before' : 'deleted';
+  return removed.slice(0, REMOVED_MAX).map((code, i) => ({
+    label: i === 0 ? label : '',
+    code,
+    isCut: i === REMOVED_MAX - 1 && removed.length > REMOVED_MAX,
+  }));
+}
+
 /** An entry whose label is empty continues the one before it. */
 export type Entry = { readonly label: string } & (
   | { readonly kind: 'sentence'; readonly text: string; readonly verdict?: Verdict | undefined }

@@ -29,7 +29,7 @@ export function failureLines(run: Counterexample, versions: Versions = {}, step?
   const { where } = run;
   const hasWhere = lines.some(({ file, line }) => file === where?.file && line === where.line);
   const since = baseline?.passed !== undefined && lines.some(({ isEdited }) => isEdited) ? baseline.passed : undefined;
-  const never = `${listed(idle.map(asCode), IDLE_MAX)}, which you have edited, never ran in this test.`;
+  const never = `${listed(idle.map(asCode), IDLE_MAX)}, which you have edited, never ran in this run.`;
   return {
     regression: isRegression ? entry.sentence('Changed', `${step} worked before your last changes.`, 'violated') : [],
     evidence: [
@@ -88,6 +88,7 @@ function repeatWords(run: Counterexample): string | undefined {
   const { from, message: received } = first.cause;
   return (
     `From #${first.n} on, ${name(first.node)} receives ${word(typeOf(received) || 'a message')} from ${name(from)} ` +
-    `${series.length} times, and never stores, outputs or changes anything. The first is ${message(received, VALUE_MAX)}.`
+    `${series.length} times. None of these makes it store, output or change anything. ` +
+    `The first is ${message(received, VALUE_MAX)}.`
   );
 }

@@ -1,12 +1,15 @@
 /** Formats the lines of the program that a failure is shown with, for a terminal. */
 import { padEnd, widthOf } from '../../engine/trace/text.ts';
-import { type LinesEntry, placeText, type ShownLine } from './entries.ts';
+import { type LinesEntry, placeText, removedRows, type ShownLine } from './entries.ts';
 import { clip, hang } from './layout.ts';
 import { type Style, sanitised } from './style.ts';
 
-/** This many get two rows and a path that a terminal can open. The others get one row, so that all fit on a screen. */
+/**
+ * This many get rows of their own and a path that a terminal can open. The others get one row, so that all fit on a
+ * screen.
+ */
 const FULL_MAX = 3;
-const REMOVED_MAX = 3;
+const INDENT = '      ';
 
 /** `folder`: the prefix for the program's files. */
 export function sourceLines({ lines, since }: LinesEntry, style: Style, folder: string): string[] {
@@ -23,27 +26,19 @@ export function sourceLines({ lines, since }: LinesEntry, style: Style, folder: 
 const happened = ({ event, node, text }: ShownLine): string =>
   event === undefined ? text : `#${event} ${node}: ${text}`;
 
+/** The place, the code, what it replaced, and what happened. The place shares its row with whichever fits. */
 function fullRows(line: ShownLine, mark: string, { ink, width, ellipsis }: Style, folder: string): string[] {
   const place = placeText(line, folder);
-  const room = width - widthOf(place) - 6;
-  const { source, removed = [] } = line;
-  const old = removed.slice(0, REMOVED_MAX).map((text, i) => {
-    const more = i === REMOVED_MAX - 1 && removed.length > REMOVED_MAX ? ` ${ellipsis}` : '';
-    return ink.red(
-      clip(
-        `  - ${padEnd(line.isEdited ? 'was:' : 'deleted next to it:', widthOf(place))}  ${text}${more}`,
-        width,
-        ellipsis,
-      ),
-    );
-  });
-  const first = `  ${mark} ${ink.cyan(place)}  `;
-  if (source === undefined && widthOf(happened(line)) <= room) return [first + happened(line)];
-  return [
-    first + ink.bold(clip(source ?? '', Math.max(room, 0), ellipsis)),
-    ...old,
-    ...(line.text === '' ? [] : hang('      ', happened(line), width).slice(0, 2)),
-  ];
+  const first = `  ${mark} ${ink.cyan(place)}`;
+  const fits = (text: string) => widthOf(text) <= width - widthOf(place) - 6;
+  const { source, text } = line;
+  const old = removedRows(line).map(({ label, code, isCut }) =>
+    ink.red(clip(`  -   ${code}${isCut ? ` ${ellipsis}` : ''}${label && `  (${label})`}`, width, ellipsis)),
+  );
+  const words = text === '' ? [] : hang(INDENT, happened(line), width).slice(0, 2);
+  if (source !== undefined && old.length === 0 && fits(source)) return [`${first}  ${ink.bold(source)}`, ...words];
+  const code = source === undefined ? [] : [INDENT + ink.bold(clip(source, width - INDENT.length, ellipsis)), ...old];
+  return text !== '' && fits(happened(line)) ? [`${first}  ${happened(line)}`, ...code] : [first, ...code, ...words];
 }
 
 function oneRow(line: ShownLine, mark: string, placeWidth: number, { ink, width, ellipsis }: Style): string {

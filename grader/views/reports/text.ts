@@ -223,10 +223,7 @@ export function renderCounterexample(
 }
 
 /** Formats a counterexample for a reader who has not seen the program: `briefLines`. */
-export const renderBriefly = (
-  counterexample: Counterexample,
-  options: TextOptions & Pick<ReportNotes, 'files'>,
-): string =>
+export const renderBriefly = (counterexample: Counterexample, options: TextOptions): string =>
   joinLines(briefLines(sanitised(counterexample, options.unicode), verdictOf(counterexample), styleOf(options)));
 
 /** Its counterexample, or else just its explanation and location. */

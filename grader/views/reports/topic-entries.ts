@@ -3,7 +3,8 @@
 import type { TypeProblem } from '../../grading/diagnostics/type-checker.ts';
 import type { EngineNote } from '../../grading/judge/api.ts';
 import type { Counterexample, Failure, GradeReport, OpenedRun, PartResult } from '../../grading/judge/report.ts';
-import type { Baseline, Texts } from '../../grading/work/history.ts';
+import type { Baseline } from '../../grading/work/history.ts';
+import type { Texts } from '../../grading/work/lab.ts';
 import { gradeCommand, lessonPath } from './commands.ts';
 import {
   causeEntries,

@@ -6,11 +6,11 @@
 import type { HandlerEvent } from '../../engine/trace/events.ts';
 import type { SliceLine, SourceLine } from '../../engine/trace/provenance.ts';
 import type { Counterexample } from '../../grading/judge/report.ts';
-import type { Baseline, Texts } from '../../grading/work/history.ts';
+import type { Baseline } from '../../grading/work/history.ts';
+import type { Texts } from '../../grading/work/lab.ts';
 import { type EditedLine, editsBetween } from './edits.ts';
 import type { ShownLine } from './entries.ts';
 import { mayHaveRun, shortName, unreachedIn } from './executed.ts';
-import { tokensOf } from './tokens.ts';
 
 export const LINES_MAX = 8;
 
@@ -49,7 +49,7 @@ const weights = {
   nearest: 2,
   /** What a line with a warning gains. */
   warning: 4,
-  /** The distance of an edited function that nothing calls. */
+  /** The distance of an edited function that no code names. */
   uncalled: -10,
 };
 
@@ -77,7 +77,7 @@ export function whereToLook(
   const functions = (unreachedIn(run)?.functions ?? []).filter(({ file, from, to }) =>
     edits.some((it) => it.file === file && from <= it.line && it.line <= to && !it.isNeighbour),
   );
-  const uncalled = functions.filter(({ name }) => !isMentionedElsewhere(shortName(name), files ?? {}));
+  const uncalled = functions.filter(({ isUsed }) => !isUsed);
   for (const edit of edits) {
     const known = candidates.get(keyOf(edit));
     const hasRun = known !== undefined || mayHaveRun(run, edit);
@@ -91,7 +91,7 @@ export function whereToLook(
     candidates.set(keyOf(edit), { ...found, ...marks, score: found.score - amount });
   }
   for (const { file, from, name } of uncalled) {
-    const text = `nothing calls ${shortName(name)}, so it never ran`;
+    const text = `${shortName(name)} never ran`;
     candidates.set(keyOf({ file, line: from }), { file, line: from, text, score: weights.uncalled });
   }
   const sourceOf = ({ file, line }: SourceLine) =>
@@ -136,13 +136,4 @@ function executedLines({ events, call }: Counterexample): Map<string, Candidate>
   for (const handler of handlers) for (const it of handler.slice ?? []) add(it, handler);
   for (const it of call?.slice ?? []) add(it);
   return lines;
-}
-
-/** Whether a name occurs more than once in the code, comments aside. The simulator calls the handlers itself. */
-function isMentionedElsewhere(name: string, files: Texts): boolean {
-  if (/^(on[A-Z]\w*|status|constructor)$/.test(name)) return true;
-  const words = Object.values(files)
-    .flatMap((text) => tokensOf(text).flat())
-    .flatMap(({ kind, text }) => (kind === 'comment' ? [] : (text.match(/[\w$#]+/g) ?? [])));
-  return words.filter((word) => word === name).length > 1;
 }

@@ -116,6 +116,7 @@ export const Built = Type.Object({
         prints: Type.Array(PrintProbe),
         // The page only passes them from the compiler to the judge, and never shows them.
         sites: Type.Array(Type.Unsafe<Site>(Type.Object({}))),
+        usedNames: Names,
       }),
     ),
   }),

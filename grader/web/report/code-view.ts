@@ -1,6 +1,6 @@
 /** What a page asks of its Code pane, which is an editor on the site, and a listing elsewhere. */
 import type { SourceLine } from '../../engine/trace/provenance.ts';
-import type { Texts } from '../../grading/work/history.ts';
+import type { Texts } from '../../grading/work/lab.ts';
 import { type LineMark, marksAfterEdits } from '../../views/reports/code-marks.ts';
 
 export interface CodeMarks {

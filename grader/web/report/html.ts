@@ -4,7 +4,6 @@
  */
 import type { Counterexample, GradeReport, OpenedRun, Verdict } from '../../grading/judge/report.ts';
 import { ownFilesOf, type Program } from '../../grading/loader/program.ts';
-import { poolBaselines } from '../../grading/work/text-pool.ts';
 import { escaped } from '../../views/picture/svg-text.ts';
 import { programName, shortLab } from '../../views/reports/commands.ts';
 import { causeEntries, claimEntries, readEntries } from '../../views/reports/counterexample.ts';
@@ -68,7 +67,8 @@ type Source = Pick<Program, 'files' | 'given'>;
 
 const ownFiles = (program: Source | undefined) => program && ownFilesOf(program);
 
-export interface HtmlOptions extends ReportNotes {
+/** A page is made to be passed on, so it gets none of the student's earlier versions. */
+export interface HtmlOptions extends Omit<ReportNotes, 'baselines'> {
   /** Paragraphs of plain text, to go above the results. */
   readonly lead?: readonly string[];
   /** Where the counterexamples were saved. Default: they were not saved. */
@@ -78,16 +78,16 @@ export interface HtmlOptions extends ReportNotes {
 }
 
 export function renderHtml(report: GradeReport, options: HtmlOptions = {}): Promise<string> {
-  const { lead, runsFolder, show, engineNotes, typeErrors, files, baselines } = options;
+  const { lead, runsFolder, show, engineNotes, typeErrors, files } = options;
   const notes = { engineNotes, typeErrors, files };
   const title = `Lab ${shortLab(report.lab.id)} · ${report.lab.title} · ${programName(report.program)}`;
   const saving = runsFolder === undefined ? { saved: false } : { runsFolder };
-  const text = renderText(report, { ...plainPage, ...saving, ...notes, baselines, show, verbose: true });
+  const text = renderText(report, { ...plainPage, ...saving, ...notes, show, verbose: true });
   const topics = topicsOf(report, show);
   const chosen = topics.find((it) => it.id === show && failureOf(it) !== undefined)?.id;
   const smaller = runsFolder === undefined ? report : withoutHugeRuns(report, chosen ?? topics[0]?.id);
   const shown = { ...notes, report: smaller, runsFolder };
-  const data = { kind: 'report', shown, baselines: poolBaselines(baselines), chosen } as const;
+  const data = { kind: 'report', shown, chosen } as const;
   return reportPage(sanitised(title, true), text, data, lead);
 }
 

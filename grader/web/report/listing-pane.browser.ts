@@ -1,7 +1,7 @@
 /** A Code pane that cannot edit: in a self-contained report, and on a lab's page on the student's own machine. */
 import { html, nothing, render } from 'lit-html';
 import type { SourceLine } from '../../engine/trace/provenance.ts';
-import type { Texts } from '../../grading/work/history.ts';
+import type { Texts } from '../../grading/work/lab.ts';
 import { type CodeMarks, type CodeView, marksIn, noMarks, wantedOffset } from './code-view.ts';
 import { listing } from './listing.browser.ts';
 

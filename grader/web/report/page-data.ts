@@ -1,5 +1,4 @@
 /** What `html.ts` writes into a page, for `page.browser.ts`. */
-import type { PooledBaselines } from '../../grading/work/text-pool.ts';
 import type { Run } from '../../views/reports/event-filter.ts';
 import type { TopicEntries } from '../../views/reports/topic-entries.ts';
 import type { ShownReport } from './report-host.ts';
@@ -8,8 +7,7 @@ export type ReportPageData =
   /** `chosen`: the id of the topic to start with. */
   | {
       readonly kind: 'report';
-      readonly shown: Omit<ShownReport, 'baselines'>;
-      readonly baselines: PooledBaselines;
+      readonly shown: ShownReport;
       readonly chosen: string | undefined;
     }
   | { readonly kind: 'run'; readonly run: Run; readonly entries: TopicEntries; readonly files: ShownReport['files'] };

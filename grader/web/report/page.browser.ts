@@ -1,6 +1,5 @@
 /** The script of a self-contained report, and of the page of a single run (`html.ts`). */
 import { nothing } from 'lit-html';
-import { unpoolBaselines } from '../../grading/work/text-pool.ts';
 import { codeMarks, shownLinesIn } from '../../views/reports/code-marks.ts';
 import { Panes, pageData } from '../page/panes.browser.ts';
 import { ListingPane } from './listing-pane.browser.ts';
@@ -36,7 +35,7 @@ const host: ReportHost = {
 if (data.kind === 'report') {
   const onChange = () => code?.mark({ lines: view.marks(), graded: {} });
   const view = new ReportView(results, panes.element('run'), { ...host, onChange, onEvent: onChange });
-  view.show({ ...data.shown, baselines: unpoolBaselines(data.baselines) });
+  view.show(data.shown);
   if (data.chosen !== undefined) view.choose(data.chosen);
   const first = view.firstLine();
   if (first !== undefined) {

@@ -3,7 +3,15 @@ import { html, nothing, render, type TemplateResult } from 'lit-html';
 import type { SourceLine } from '../../engine/trace/provenance.ts';
 import type { LineMark } from '../../views/reports/code-marks.ts';
 import { sentenceMax } from '../../views/reports/counterexample.ts';
-import { type Entry, type LinesEntry, type Place, placeText, type ShownLine } from '../../views/reports/entries.ts';
+import {
+  type Entry,
+  editMarkWords,
+  type LinesEntry,
+  type Place,
+  placeText,
+  removedRows,
+  type ShownLine,
+} from '../../views/reports/entries.ts';
 import { clip, countRepeats } from '../../views/reports/layout.ts';
 import { plainPage, type Standing, styleOf, verdictWords } from '../../views/reports/style.ts';
 import type { Topic } from '../../views/reports/topics.ts';
@@ -129,16 +137,13 @@ const oneLine = (source: string, line: number): TemplateResult =>
   listing(source.split(/\r?\n/)[line - 1]?.trim() ?? '', { firstLine: line });
 
 function shownLines({ lines, since }: LinesEntry, context: LinkContext) {
-  const passed = since?.length === 1 ? `part ${since}` : since;
-  return html`<dd>these lines${since && html` (<b class="edited">+</b> marks your changes since ${passed} worked)`}</dd>
+  return html`<dd>these lines${since && html` (<b class="edited">+</b> ${editMarkWords(since)})`}</dd>
     <dd class="wide"><ol class="shown-lines">${lines.map((it) => shownLine(it, since !== undefined, context))}</ol></dd>`;
 }
 
-const REMOVED_MAX = 3;
-
 /** Two rows, so that eight fit on a laptop's screen: the place with its code, and the event with what happened. */
 function shownLine(shown: ShownLine, marksEdits: boolean, context: LinkContext) {
-  const { file, line, source = '', text, event, node = '', isEdited, removed = [] } = shown;
+  const { file, line, source = '', text, event, node = '', isEdited } = shown;
   const { goTo } = context;
   const when = `#${event} ${node}`.trim();
   const eventLink = goTo
@@ -147,14 +152,13 @@ function shownLine(shown: ShownLine, marksEdits: boolean, context: LinkContext) 
     : html`<small>${when}</small>`;
   const happened = html`<p class="happened" title=${text}>${event === undefined ? nothing : eventLink} ${prose(text)}</p>`;
   const edited = marksEdits && isEdited ? html`<b class="edited">+ </b>` : nothing;
-  const oldLine = (old: string, i: number) => {
-    const more = i === REMOVED_MAX - 1 && removed.length > REMOVED_MAX ? ' …' : '';
-    const label = isEdited ? 'was' : 'deleted next to it';
-    return html`<p><small>${i === 0 ? label : nothing}</small><code title=${old}><del>${old}</del>${more}</code></p>`;
-  };
+  const removed = removedRows(shown).map(
+    ({ label, code, isCut }) =>
+      html`<p><small>${label}</small><code title=${code}><del>${code}</del>${isCut ? ' …' : nothing}</code></p>`,
+  );
   return html`<li>
     <p>${placeLink({ file, line }, context)}<code title=${source}>${edited}${colouredLine(source)}</code></p>
-    ${removed.slice(0, REMOVED_MAX).map(oldLine)}
+    ${removed}
     ${event === undefined && text === '' ? nothing : happened}
   </li>`;
 }

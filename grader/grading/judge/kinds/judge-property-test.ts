@@ -12,7 +12,6 @@ import {
   sentenceOf,
 } from '../../../engine/trace/violation-data.ts';
 import type { PropertyTest } from '../../course/suite.ts';
-import type { CallAnswer } from '../../sandbox/guest/messages.ts';
 import type { Call } from '../report-schemas.ts';
 import { passed, type RuleVerdict, violated, withError } from '../verdict.ts';
 import type { Runner } from '../workers/guest-runner.ts';
@@ -33,7 +32,6 @@ interface Wrong {
   readonly failure: FailureKind;
   readonly kind?: AnyViolationKind | undefined;
   readonly args: readonly Json[];
-  readonly answer: CallAnswer;
 }
 
 /** Finds the smallest failing case: the first in the table, or the one fast-check shrinks to. */
@@ -44,7 +42,7 @@ export function judgePropertyTest(propertyTest: PropertyTest, seed: number, runn
     tried++;
     const answer = runner.call(propertyTest, args);
     if (answer.kind === 'node-error') {
-      return { ruleVerdict: withError(answer.nodeError), failure: nodeErrorFailure(answer.nodeError), args, answer };
+      return { ruleVerdict: withError(answer.nodeError), failure: nodeErrorFailure(answer.nodeError), args };
     }
     const description = propertyTest.check(args, answer.value);
     if (description === undefined) return undefined;
@@ -52,13 +50,7 @@ export function judgePropertyTest(propertyTest: PropertyTest, seed: number, runn
       throw wrongResult('`check`', description, 'what is wrong with the answer, or undefined if it is correct');
     const { kind } = kindAndDetailsOf(description);
     const sentence = `${callText(propertyTest, args)} returned ${JSON.stringify(answer.value)}: ${sentenceOf(description)}`;
-    return {
-      ruleVerdict: violated(sentence),
-      failure: ruleFailure(propertyTest.ownRule, sentence),
-      kind,
-      args,
-      answer,
-    };
+    return { ruleVerdict: violated(sentence), failure: ruleFailure(propertyTest.ownRule, sentence), kind, args };
   };
 
   if ('table' in propertyTest.cases) {
@@ -90,10 +82,7 @@ export function judgePropertyTest(propertyTest: PropertyTest, seed: number, runn
       tried = details.numRuns;
     }
   }
-  const traced = last && tracedCall(propertyTest, last.args, runner);
-  // The slice must not explain another result than the one that was graded.
-  const isSame = last && traced?.ending === endingOf(propertyTest, last.args, last.answer);
-  const call = traced && { ...traced.call, ...(isSame && { slice: traced.slice }) };
+  const call = last && tracedCall(propertyTest, last.args, runner).call;
   return { ruleVerdict: last?.ruleVerdict ?? passed, tried, failure: last?.failure, kind: last?.kind, call };
 }
 
@@ -104,20 +93,17 @@ export function sampleCall(propertyTest: PropertyTest, seed: number, runner: Run
     'table' in cases
       ? cases.table.at((seed - 1) % cases.table.length)
       : fc.sample(cases.arbitrary, { seed, numRuns: 1 })[0];
-  const { call, ending } = tracedCall(propertyTest, args ?? [], runner);
-  return { call, ending };
+  return tracedCall(propertyTest, args ?? [], runner);
 }
 
-function tracedCall(propertyTest: PropertyTest, args: readonly Json[], runner: Runner) {
-  const answer = runner.call(propertyTest, args, true);
-  const call: Call = { args: [...args], notes: [...(answer.notes ?? [])] };
-  return { call, ending: endingOf(propertyTest, args, answer), slice: [...(answer.slice ?? [])] };
+function tracedCall(propertyTest: PropertyTest, args: readonly Json[], runner: Runner): { call: Call; ending: string } {
+  const answer = runner.call(propertyTest, args, 'prints');
+  const ending =
+    answer.kind === 'answered'
+      ? `${callText(propertyTest, args)} returned ${JSON.stringify(answer.value)}.`
+      : answer.nodeError.text;
+  return { call: { args: [...args], notes: [...(answer.notes ?? [])] }, ending };
 }
-
-const endingOf = (propertyTest: PropertyTest, args: readonly Json[], answer: CallAnswer): string =>
-  answer.kind === 'answered'
-    ? `${callText(propertyTest, args)} returned ${JSON.stringify(answer.value)}.`
-    : answer.nodeError.text;
 
 const callText = (propertyTest: PropertyTest, args: readonly Json[]): string =>
   `${propertyTest.call.export}(${args.map((arg) => JSON.stringify(arg)).join(', ')})`;

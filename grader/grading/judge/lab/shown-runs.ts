@@ -1,10 +1,21 @@
 /** Completes the runs that a report shows: its counterexamples, and a run that was opened although it does not fail. */
+import type { Json } from '#contract';
 import { explore } from '../../../engine/model-checker/explore.ts';
+import { canonical } from '../../../engine/model-checker/nodes/canonical.ts';
 import type { PathStep } from '../../../engine/model-checker/paths/path.ts';
+import type { SliceLine } from '../../../engine/trace/provenance.ts';
 import { compileProtocol } from '../../course/compile-protocol.ts';
 import { boundsOf, choicesOf, type Run } from '../../course/make-world.ts';
 import { isRemark, withoutRemarks } from '../../course/rules-of.ts';
-import { filesOf, type ModelCheck, type Suite, type Test, testsAndChecks } from '../../course/suite.ts';
+import {
+  filesOf,
+  type ModelCheck,
+  type PropertyTest,
+  type Suite,
+  type Test,
+  testsAndChecks,
+} from '../../course/suite.ts';
+import type { CallAnswer } from '../../sandbox/guest/messages.ts';
 import { sampleCall } from '../kinds/judge-property-test.ts';
 import type { Failure, GradeReport, OpenedRun } from '../report.ts';
 import { openedRunOf, type ReplayedRun, replayRecorded, savedRunOf, transcriptOf } from '../runs/counterexample.ts';
@@ -32,6 +43,11 @@ export function withShownRuns(report: GradeReport, job: LabJob, suite: Suite, se
   const detailed = (failure: Failure): Failure => {
     const { counterexample: found } = failure;
     const test = testsAndChecks(suite).find(({ id }) => id === failure.test);
+    if (found?.call !== undefined && test?.kind === 'property-test') {
+      const { call } = found;
+      const slice = attempt((runner) => sliceOfCall(test, call.args, runner));
+      return slice === undefined ? failure : { ...failure, counterexample: { ...found, call: { ...call, slice } } };
+    }
     if (!found?.events.length || test === undefined || test.kind === 'property-test') return failure;
     const run = savedRunOf(found) ?? { seed: found.seed ?? job.seed ?? 1, choices: job.choices ?? [] };
     const isLoop = isCutOff(failure.id);
@@ -56,6 +72,15 @@ export function withShownRuns(report: GradeReport, job: LabJob, suite: Suite, se
     return test && openRun(test, test === named, job, suite, runner);
   });
   return { ...completed, ...(run && { run }) };
+}
+
+/** Undefined if the function answers differently while it is traced. */
+function sliceOfCall(test: PropertyTest, args: readonly Json[], runner: Runner): SliceLine[] | undefined {
+  const { slice, ...traced } = runner.call(test, args, 'slice');
+  const resultOf = ({ engineNote, ...it }: CallAnswer) => canonical(it);
+  const isSame = resultOf(traced) === resultOf(runner.call(test, args));
+  runner.engineNotes(); // the failure has its own already
+  return isSame && slice !== undefined ? JSON.parse(canonical(slice)) : undefined;
 }
 
 /** The check of the next step comes first, because that is where the student is working. */

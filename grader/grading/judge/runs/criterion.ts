@@ -62,7 +62,10 @@ export function criterionOf(run: Counterexample): SliceCriterion {
   const base = violation === undefined ? -distances.effect : 0;
   for (const ref of new Set(cited))
     if (!isKnown(ref)) startAt(ref, effectOf(ref) === 0 ? distances.handler : base + distances.effect);
-  if (focus !== undefined && run.where === null) criterion.handlers.push({ event: focus, distance: distances.handler });
+  // An exception is followed from its own line. A loop that never ends has exceeded the budget for that.
+  const isEndless = handlerAt(focus ?? -1)?.nodeError?.kind === 'overrun';
+  if (focus !== undefined && (run.where === null || isEndless))
+    criterion.handlers.push({ event: focus, distance: distances.handler });
   for (const event of citedEvents(cause ?? '')) criterion.handlers.push({ event, distance: distances.cited });
 
   // A status that is refused has no line of its own.

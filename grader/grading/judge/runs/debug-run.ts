@@ -128,7 +128,7 @@ function debugCall({ lab, args = [] }: DebugTarget, test: PropertyTest, program:
     stop: `${test.call.export}(${JSON.stringify(args).slice(1, -1)})`,
     start(onNote) {
       const start: StartBoot = (hooks) => Object.assign(program.evaluate(hooks), { pauses: true });
-      const answer = callFunction(start, program, { kind: 'call', ...test.call, args, bounds, isTraced: true });
+      const answer = callFunction(start, program, { kind: 'call', ...test.call, args, bounds, trace: 'prints' });
       for (const note of answer.notes ?? []) onNote(note);
       return answer.kind === 'answered' ? `It returned ${JSON.stringify(answer.value)}.` : answer.nodeError.text;
     },

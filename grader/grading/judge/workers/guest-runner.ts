@@ -46,8 +46,8 @@ export interface Runner {
   trace(test: WorldTest, request: TraceRequest): RunDetails;
   /** The numbers of the events that a run's failure needs; see `findNeeded`. Call it between tests. */
   needed(test: WorldTest, request: NeededRequest): number[] | null;
-  /** With `isTraced`, the answer has what the function prints, and the lines on which its result depends. */
-  call(propertyTest: PropertyTest, args: readonly Json[], isTraced?: boolean): CallAnswer;
+  /** `trace`: what else the answer has. */
+  call(propertyTest: PropertyTest, args: readonly Json[], trace?: CallCommand['trace']): CallAnswer;
   /** Starts a model check. The result is valid until the next call of another method. */
   explore(test: ModelCheck): NodeRunner;
   /** Ends the guest: after an error or an endless run it cannot be used again. */
@@ -147,8 +147,8 @@ export class GuestRunner implements Runner {
     return { backend, coverage: checkedCoverage(this.decode(this.readFrame(frameKinds.covered))) };
   }
 
-  call(propertyTest: PropertyTest, args: readonly Json[], isTraced = false): CallAnswer {
-    this.send(callCommand(propertyTest, args, this.bounds, isTraced));
+  call(propertyTest: PropertyTest, args: readonly Json[], trace?: CallCommand['trace']): CallAnswer {
+    this.send(callCommand(propertyTest, args, this.bounds, trace));
     return checkedAnswer(this.decode(this.readFrame(frameKinds.called)));
   }
 
@@ -231,8 +231,13 @@ export class GuestRunner implements Runner {
   }
 }
 
-function callCommand({ call }: PropertyTest, args: readonly Json[], bounds: Bounds, isTraced: boolean): CallCommand {
-  return { kind: 'call', isTraced, file: call.file, export: call.export, args, bounds };
+function callCommand(
+  { call }: PropertyTest,
+  args: readonly Json[],
+  bounds: Bounds,
+  trace: CallCommand['trace'],
+): CallCommand {
+  return { kind: 'call', trace, file: call.file, export: call.export, args, bounds };
 }
 
 /** Accepts a guest's reply to a call only if it has one of these two forms. */
@@ -357,9 +362,10 @@ export class LocalRunner implements Runner {
     return findNeeded(test, request, () => backendOf(test, program, this.bounds), this.bounds);
   }
 
-  call(propertyTest: PropertyTest, args: readonly Json[], isTraced = false): CallAnswer {
-    const start = isTraced ? (this.withProbes() ?? this.fresh ?? this.start) : this.start;
-    const answer = callFunction(start, this.program, callCommand(propertyTest, args, this.bounds, isTraced));
+  call(propertyTest: PropertyTest, args: readonly Json[], trace?: CallCommand['trace']): CallAnswer {
+    const traced = (trace === 'slice' ? this.withProbes() : undefined) ?? this.fresh ?? this.start;
+    const start = trace === undefined ? this.start : traced;
+    const answer = callFunction(start, this.program, callCommand(propertyTest, args, this.bounds, trace));
     if (answer.engineNote !== undefined) this.notes.push(answer.engineNote);
     return answer;
   }

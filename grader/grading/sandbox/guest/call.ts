@@ -17,20 +17,27 @@ import type { BuiltProgram } from '../../compiler/program.ts';
 import type { CallAnswer, CallCommand } from './messages.ts';
 import { whereIn } from './where.ts';
 
-/** If the command `isTraced`, `start` should be the program with probes. */
+/** For a slice, `start` must be the program with probes. */
 export function callFunction(start: StartBoot, program: BuiltProgram, command: CallCommand): CallAnswer {
-  if (!command.isTraced) return call(start, program, command);
+  if (command.trace === undefined) return call(start, program, command);
+  if (command.trace === 'slice') return callWithSlice(start, program, command);
   let booted: BootedProgram | undefined;
   const printer = new Printer(() => ({ at: whereIn(program)(booted?.position() ?? -1) }));
+  const answer = listening(printer, () => call((hooks) => (booted = start(hooks)), program, command));
+  return { ...answer, notes: printer.take() };
+}
+
+/** To the graph, the call is the only handler of a run. */
+function callWithSlice(start: StartBoot, program: BuiltProgram, command: CallCommand): CallAnswer {
   const graph = new DependenceGraph(program.probed?.sites ?? []);
-  // To the graph, the call is the only handler of a run.
   graph.start(0, '', {});
-  const traced: StartBoot = (hooks) => (booted = start({ ...hooks, sites: graph }));
-  const answer = listening(printer, () => call(traced, program, command));
-  const at = answer.kind === 'node-error' ? answer.nodeError.at : undefined;
-  const criterion = { effects: [], statuses: [], handlers: [{ event: 0, distance: at === undefined ? 0 : 2 }] };
-  const slice = sliceOf(graph, criterion, at && graph.failedAt(at, 0)).map(([, line]) => line);
-  return { ...answer, notes: printer.take(), slice };
+  const answer = call((hooks) => start({ ...hooks, sites: graph }), program, command);
+  const error = answer.kind === 'node-error' ? answer.nodeError : undefined;
+  const thrown = error?.at && graph.failedAt(error.at, 0);
+  // The lines that were recorded say nothing about the end of a longer call, unless it never ends.
+  if (!graph.isComplete(0) && error?.kind !== 'overrun') return answer;
+  const criterion = { effects: [], statuses: [], handlers: thrown === undefined ? [{ event: 0, distance: 0 }] : [] };
+  return { ...answer, slice: sliceOf(graph, criterion, thrown).map(([, line]) => line) };
 }
 
 function call(start: StartBoot, program: BuiltProgram, command: CallCommand): CallAnswer {

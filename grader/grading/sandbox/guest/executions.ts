@@ -3,7 +3,7 @@
 import type { Json, NodeId } from '#contract';
 import type { NodeBackend } from '../../../engine/simulator/backend.ts';
 import { START } from '../../../engine/simulator/effects.ts';
-import type { Boot, LiveProgram } from '../../../engine/simulator/live-backend.ts';
+import { type Boot, handlerNames, type LiveProgram } from '../../../engine/simulator/live-backend.ts';
 import { watchingReads } from '../../../engine/simulator/storage-view.ts';
 import type { Details } from '../../../engine/trace/details.ts';
 import type { RanFunction, Unreached, Unread } from '../../../engine/trace/events.ts';
@@ -31,6 +31,8 @@ interface Scope {
 
 /** A node may have a key for each of thousands of transactions. */
 const KEYS_MAX = 3;
+
+const IMPLICITLY_CALLED = ['constructor', 'status', 'toJSON', 'toString', '(anonymous)'];
 
 export class Executions {
   private readonly built: BuiltProgram;
@@ -183,7 +185,13 @@ export class Executions {
     );
     const entered = new Set(this.probes.filter((_, number) => this.reached.has(number)).map(functionKey));
     const idle = new Map(this.probes.map((it) => [functionKey(it), { file: it.file, ...it.function }]));
-    const functions = [...idle].flatMap(([key, fn]) => (entered.has(key) ? [] : fn));
+    const names = new Set([
+      ...(this.built.probed?.usedNames ?? []),
+      ...Object.values(handlerNames),
+      ...IMPLICITLY_CALLED,
+    ]);
+    const isUsed = (name: string) => names.has(name.slice(name.lastIndexOf('.') + 1));
+    const functions = [...idle].flatMap(([key, fn]) => (entered.has(key) ? [] : { ...fn, isUsed: isUsed(fn.name) }));
     return { ranges, functions, prints: prints?.map(({ file, line }) => ({ file, line })) ?? [] };
   }
 

@@ -38,8 +38,8 @@ export interface CallCommand {
   readonly export: string;
   readonly args: readonly Json[];
   readonly bounds: Bounds;
-  /** Collect what the function prints, and the lines on which its result depends. */
-  readonly isTraced?: boolean;
+  /** What else to collect: what the function prints, or the lines on which its result depends. */
+  readonly trace?: 'prints' | 'slice' | undefined;
 }
 
 export type CallAnswer = {

@@ -10,7 +10,7 @@ import { eventOf, type HandlerEvent, type RanFunction, type Ref, refOf, sentOf }
 import type { Place } from '../../../engine/trace/provenance.ts';
 import type { SliceCriterion } from '../../../engine/tracer/criterion.ts';
 import { DependenceGraph } from '../../../engine/tracer/dependence-graph.ts';
-import { describeLine } from '../../../engine/tracer/describe-evaluation.ts';
+import { describeFailure, describeLine } from '../../../engine/tracer/describe-evaluation.ts';
 import { type Evaluation, evaluationsIn, isSameLine, placeOf } from '../../../engine/tracer/evaluation.ts';
 import { sliceOf } from '../../../engine/tracer/slice.ts';
 import type { BuiltProgram } from '../../compiler/program.ts';
@@ -97,8 +97,9 @@ export class Provenance {
   /** Where the current handler has changed a field. `path`: as in `FieldChange`. */
   placeOfChange(owner: object, path: readonly string[]): Place | undefined {
     const write = this.graph.heap.lastWrite(owner, path.map(unquoted));
-    const isNow = write?.frame.handler.event === this.scope.handler()?.n && this.graph.isComplete;
-    return write !== undefined && isNow ? placeOf(write) : undefined;
+    if (write === undefined || write.frame.handler.event !== this.scope.handler()?.n) return undefined;
+    const { event } = write.frame.handler;
+    return this.graph.isComplete(event) && !this.graph.unrecordedWrites.has(event) ? placeOf(write) : undefined;
   }
 
   /** Call it once, after the run. Adds places and the slice, and values to the lines that ran. */
@@ -108,7 +109,7 @@ export class Provenance {
     for (const [{ n, effects, cut }, asked] of this.recorded) {
       if (cut?.lost) graph.noteCrash(n, effects.length);
       const { ran } = details.get(n) ?? {};
-      if (ran !== undefined) add(n, { ran: this.withValues(ran, n) });
+      if (ran !== undefined && graph.isComplete(n)) add(n, { ran: this.withValues(ran, n) });
       // A test may add or drop the messages of a node that stands in for the solution's, which changes their numbers.
       const isNumberedAlike = effects.length + (cut?.lost ?? 0) === asked;
       const places = effects.map((_, place) => graph.effects.get(refOf(n, place + 1))?.by);
@@ -149,6 +150,7 @@ export class Provenance {
   }
 
   private withValues(functions: readonly RanFunction[], event: number): RanFunction[] {
+    const { thrown } = this;
     const latest = new Map<string, Evaluation>();
     for (const it of this.graph.statements.get(event)?.flatMap(evaluationsIn) ?? []) {
       const startsLine = it.parent === undefined || !isSameLine(it.parent.site, it.site);
@@ -156,12 +158,14 @@ export class Provenance {
       const key = `${it.site.file}:${it.site.line}`;
       // A statement says more than a callback on the same line does.
       const isCallback = it.frame.call !== undefined && isSameLine(it.frame.call.site, it.site);
-      if (!isCallback && it.isFinished) latest.set(key, it);
+      if (!isCallback) latest.set(key, it);
     }
     return functions.map((fn) => {
       const values = fn.lines.flatMap((line) => {
         const it = latest.get(`${fn.file}:${line}`);
-        return it === undefined ? [] : [[line, describeLine(it)] as const];
+        const isFailure = thrown?.frame.handler.event === event && isSameLine(thrown.site, { file: fn.file, line });
+        const text = isFailure ? describeFailure(thrown) : it && describeLine(it);
+        return text ? [[line, text] as const] : [];
       });
       return values.length === 0 ? fn : { ...fn, values };
     });

@@ -87,7 +87,8 @@ class Server {
         return this.modelCheck().audit(command.history);
       case 'call': {
         const { start, program } = this.program();
-        const answer = callFunction(command.isTraced ? this.probed() : start, program, command);
+        const traced = () => (command.trace === 'slice' ? this.probed() : this.fresh());
+        const answer = callFunction(command.trace === undefined ? start : traced(), program, command);
         return this.sendJson(frameKinds.called, answer);
       }
       default:
