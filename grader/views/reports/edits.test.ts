@@ -47,6 +47,13 @@ test('an edit knows what it replaced', () => {
   ]);
 });
 
+test('among several new lines, the old one goes with its successor', () => {
+  const edits = editsTo(
+    BEFORE.toSpliced(1, 1, '  const isFree = !this.vote;', "  if (term < this.term || !isFree) return 'no';"),
+  );
+  expect(edits.map(({ removed }) => removed)).toEqual([[], ["if (term < this.term) return 'no';"]]);
+});
+
 test('a print that also does something else is an edit', () => {
   for (const line of ['console.log(term); this.term = from;', 'console.log(this.term--);'])
     expect(editsTo(BEFORE.with(2, line))).toMatchObject([{ line: 3, isNeighbour: false }]);

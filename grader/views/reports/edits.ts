@@ -9,7 +9,7 @@ export interface EditedLine {
   readonly line: number;
   /** The line itself is as it was. */
   readonly isNeighbour: boolean;
-  /** The code that it replaces, or that was deleted next to it. Only the first line of an edit has it. */
+  /** The code that it replaces, or that was deleted next to it. */
   readonly removed: readonly string[];
 }
 
@@ -68,16 +68,33 @@ function editsIn(file: string, before: readonly CodeLine[], after: readonly Code
     const now = after.slice(at, at + length);
     // Only the line breaks differ.
     if (tokensIn(old).join('') === tokensIn(now).join('')) return [];
-    const removed = old.filter(isCode).map(({ text }) => text);
+    // Nobody needs to be told that their code has replaced a todo.
+    const removed = old.filter((it) => isCode(it) && !it.tokens.includes('todo('));
     // If only a brace has moved, that is the edit.
-    const added = now.some(isCode) || removed.length > 0 ? now.filter(isCode) : now;
+    const added = now.some(isCode) || old.some(isCode) ? now.filter(isCode) : now;
     const neighbours = [after.slice(at + length).find(isCode), after.slice(0, at).findLast(isCode)];
     const lines = added.length > 0 ? added : neighbours.filter((it) => it !== undefined);
-    return lines.map(({ line }, place) => ({
+    const successorOf = (it: CodeLine) => (added.length === 0 ? lines[0] : mostSimilar(it, lines));
+    const successors = removed.map(successorOf);
+    return lines.map((it) => ({
       file,
-      line,
+      line: it.line,
       isNeighbour: added.length === 0,
-      removed: place === 0 ? removed : [],
+      removed: removed.filter((_, place) => successors[place] === it).map(({ text }) => text),
     }));
   });
+}
+
+/** The first of the lines that has the longest beginning and end in common with `old`. */
+function mostSimilar({ tokens: old }: CodeLine, lines: readonly CodeLine[]): CodeLine | undefined {
+  const common = ({ tokens }: CodeLine) => {
+    const most = Math.min(old.length, tokens.length);
+    let start = 0;
+    let end = 0;
+    while (start < most && old[start] === tokens[start]) start++;
+    while (start + end < most && old.at(-1 - end) === tokens.at(-1 - end)) end++;
+    return start + end;
+  };
+  const lengths = lines.map(common);
+  return lines[lengths.indexOf(Math.max(...lengths))];
 }

@@ -24,6 +24,7 @@ import { nextStepOf, stepEntries, stepWords } from './next-step.ts';
 import { plural, type Style, sanitised, standingOf } from './style.ts';
 import { openRules, type Topic } from './topics.ts';
 import { testsOfPart, todosOf, todoText } from './unstarted.ts';
+import type { Versions } from './where-to-look.ts';
 
 /** The engine's messages for exceptions, and TypeScript's for the hand-in files. Neither is part of a report's data. */
 export interface ReportNotes {
@@ -69,7 +70,11 @@ export function topicEntries(
   const diagnose = (subject?: Failure | 'untested') => diagnosticEntries(report, typeErrors, subject, style);
   const engineNoteOf = (id: string) =>
     entry.sentence(`${engine} says`, sanitised(engineNotes.find((it) => it.failure === id)?.text, style.unicode));
-  const versionsFor = (id: string) => ({ files, baselines: baselines[id], warnings: report.warnings });
+  const versionsFor = (id: string, diagnostics: readonly Entry[]): Versions => ({
+    files,
+    baselines: baselines[id],
+    warnings: diagnostics.flatMap((it) => (it.kind === 'source' ? { line: 0, ...it.place } : [])),
+  });
   switch (topic.kind) {
     case 'bonus':
       return { ...noEntries, claim: bonusEntries(report, topic.part) };
@@ -83,7 +88,7 @@ export function topicEntries(
       const others = diagnose(step.isAttempted ? step.failure : undefined);
       return {
         ...noEntries,
-        claim: stepEntries(report, step, engineNoteOf(step.check.id), others, versionsFor(step.id)),
+        claim: stepEntries(report, step, engineNoteOf(step.check.id), others, versionsFor(step.id, others)),
       };
     }
     case 'failure': {
@@ -96,7 +101,7 @@ export function topicEntries(
       }
       // Once the lesson is over, a step that breaks comes after the failures of its part.
       const step = nextStepOf(report, topic.part.id)?.id;
-      const lines = failureLines(test.counterexample, versionsFor(step ?? topic.part.id), step);
+      const lines = failureLines(test.counterexample, versionsFor(step ?? topic.part.id, others), step);
       return {
         claim: claimEntries(test.counterexample, verdict, engineNoteOf(id), id, lines),
         advice: [...others, ...causeEntries(test.counterexample)],

@@ -116,7 +116,7 @@ describe('with an earlier version', () => {
     expect(screen[2]).toMatch(/Changed +A2 worked before your last changes\./);
     expect(lines[0]).toMatchObject({ source: 'this.commitIndex = index;', removed: ['this.commitIndex++;'] });
     expect(screen.filter((it) => /^ {2}[+-] /.test(it))).toEqual([
-      expect.stringMatching(/^ {2}\+ .*server\.ts:\d+ {2}#\d+ s1: commitIndex = \d/),
+      expect.stringMatching(/^ {2}\+ .*server\.ts:\d+$/),
       expect.stringMatching(/^ {2}- +this\.commitIndex\+\+; +\(before\)$/),
     ]);
   });

@@ -18,7 +18,7 @@ export const LINES_MAX = 8;
 export interface Versions {
   readonly files?: Texts | undefined;
   readonly baselines?: readonly Baseline[] | undefined;
-  /** The lines of the program that have a warning. */
+  /** The lines with a warning, or with a type error that is likely to be a bug. */
   readonly warnings?: readonly SourceLine[] | undefined;
 }
 
