@@ -59,7 +59,7 @@ test('tasks compared with ==', async () => {
   expect(screen).toContain(`Warning ${place}`);
 });
 
-test('the likely cause of a job that hangs says where it has stopped', async () => {
+test('a job that hangs: a failed rename is its likely cause, and no worker is blamed for a missing output', async () => {
   const noFile = await gradeWith(MAP_REDUCE, 'worker.ts', [['from === 0 || from <', 'from <']], {
     test: 'jobs',
     seed: 5,
@@ -68,5 +68,5 @@ test('the likely cause of a job that hangs says where it has stopped', async () 
   const noEnd = await gradeWith(MAP_REDUCE, 'coordinator.ts', [["this.output({ type: 'finished' })", 'void 0']], {
     test: 'output-lost',
   });
-  expect(noEnd.screen).toMatch(/Likely cause By #\d+, co has heard of every reduce task, but it does not output/);
+  expect(noEnd.first.counterexample?.cause).toBeNull();
 });

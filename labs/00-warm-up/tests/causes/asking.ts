@@ -30,9 +30,7 @@ export function noRetry({ node, id, name, own }: Question, ask: Handler): string
   if (timer.ms > WAIT_MAX)
     return `${afterAsk}, ${theTimer} was running, but it was set for ${Math.round(timer.ms)} ms.`;
   for (const later of own.filter(({ n }) => n >= ask.n)) {
-    if (later !== ask && asksIn(later, id).length > 0) return undefined;
-    if (later !== ask && later.timer === timer.name)
-      return `${afterAsk}, ${theTimer} fired in #${later.n}, but onTimer did not ask ${name} again.`;
+    if (later !== ask && (later.timer === timer.name || asksIn(later, id).length > 0)) return undefined;
     const change = later.event.effects.findLast((it) => 'name' in it && it.name === timer.name);
     if (change?.kind === 'cancel-timer')
       return `${afterAsk}, it cancelled ${theTimer} in #${later.n}, although ${name} had not been answered.`;

@@ -5,20 +5,15 @@ import { asksIn, type Handler, questionOf, type Run, receives, serverOf } from '
 
 const reports = ({ outputs }: Handler, id: string) => outputs.some((it) => it.id === id);
 
-/** Follows a question until it gets stuck: it is not sent, not sent again, or its answer is not reported. */
+/** Why a question whose answer never arrives is not asked again. */
 export function stuckQuestion(run: Run): string | undefined {
   const question = questionOf(run);
   if (question === undefined) return undefined;
-  const { node, n, id, name, own } = question;
+  const { id, own } = question;
   const server = serverOf(run);
+  if (own.some((it) => it.from === server && receives(it, 'answer', id))) return undefined;
   const ask = own.findLast((it) => asksIn(it, id).some(({ to }) => to === server));
-  if (ask === undefined) return `${node} was asked ${name} in #${n}, but never sent the server an ask with that id.`;
-  const answer = own.find((it) => it.from === server && receives(it, 'answer', id));
-  if (answer === undefined) return noRetry(question, ask);
-  if (own.some((it) => reports(it, id))) return undefined;
-  const [other] = answer.outputs;
-  const did = other === undefined ? 'output nothing' : `reported ${showName(other.id)} instead`;
-  return `The answer to ${name} reached ${node} in #${answer.n}, and onMessage ${did}.`;
+  return ask && noRetry(question, ask);
 }
 
 export function secondReport({ handlers, second }: Run): string | undefined {
@@ -38,7 +33,7 @@ export function secondReport({ handlers, second }: Run): string | undefined {
 export function reportWithoutAnswer(run: Run, { id }: { readonly id: string }): string | undefined {
   if (run.second === undefined) return undefined;
   const { node, n, from, message } = run.second;
-  if (message === undefined) return `${node} reported a ticket in #${n}, where no message had arrived.`;
+  if (message === undefined) return undefined;
   if (from !== serverOf(run)) return `The message in #${n} comes from ${from}, and not from the server.`;
   if (id === message.id) return undefined;
   return (

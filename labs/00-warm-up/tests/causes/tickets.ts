@@ -10,15 +10,13 @@ export function silentServer(run: Run): string | undefined {
   const own = run.handlersOf(server);
   const answers = sent(own, 'answer').filter(({ message }) => message.id === id);
   const answer = answers.at(-1)?.by;
-  if (answer !== undefined && !answers.some(({ by, to }) => by === answer && to === node))
+  if (answer === undefined) return undefined;
+  if (!answers.some(({ by, to }) => by === answer && to === node))
     return `In #${answer.n}, ${server} did not send the answer to ${node}, which had asked.`;
-  const ask = own.find((it) => it.n > (answer?.n ?? -1) && receives(it, 'ask', id) && it.event.cut === undefined);
+  const ask = own.find((it) => it.n > answer.n && receives(it, 'ask', id) && it.event.cut === undefined);
   if (ask === undefined) return undefined;
-  const sinceBoot = own.filter(({ boot }) => boot === ask.boot && boot > (answer?.boot ?? 1));
-  // A restart does not explain why a new question is ignored if others are answered.
-  const restart = answer === undefined && sinceBoot.some((it) => it.sends.length > 0) ? undefined : sinceBoot[0];
+  const restart = ask.boot > answer.boot ? run.bootUpTo(ask)[0] : undefined;
   const when = `#${ask.n}${restart === undefined ? '' : `, after the restart in #${restart.n}`}`;
-  if (answer === undefined) return `${name} reached ${server} in ${when}, but ${server} sent no answer with that id.`;
   return (
     `${server} answered ${name} in #${answer.n}, but not when it was asked again in ${when}. It cannot know ` +
     'whether that answer arrived, so it must repeat it.'

@@ -75,18 +75,15 @@ export function lateRound(run: Run): string | undefined {
       `slowest clock advances only τ(1 − κ) = ${round(most)} ms, where κ = ${Number(options.kappa.toPrecision(4))}.`
     );
   const fired = since.find((it) => it.n > set.n && it.timer === set.name);
-  if (fired !== undefined && fired.n <= (again?.n ?? Infinity))
-    return `In #${fired.n}, ${timer} fired, but ${node} sent nothing to ${to}.`;
+  if (fired !== undefined && fired.n <= (again?.n ?? Infinity)) return undefined;
   // A shorter setting may keep the old deadline.
   if (again === undefined || again.n === set.n || again.ms < set.ms) return undefined;
   return `${node} set ${timer} in #${set.n}, and again in #${again.n} before it had fired, which put it off.`;
 }
 
-export function noReading({ first }: Run): string | undefined {
+export function readingOfOtherId({ first }: Run): string | undefined {
   if (first?.request === undefined) return undefined;
   const [reading] = first.outputs;
-  if (reading?.id === first.request.id) return undefined;
-  return reading === undefined
-    ? `In #${first.n}, onRequest output no reading.`
-    : `The reading in #${first.n} has the id ${showName(reading.id)}. Copy the id from the request.`;
+  if (reading === undefined || reading.id === first.request.id) return undefined;
+  return `The reading in #${first.n} has the id ${showName(reading.id)}. Copy the id from the request.`;
 }

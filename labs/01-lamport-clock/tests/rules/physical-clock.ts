@@ -15,7 +15,7 @@ import {
   typed,
   Violation,
 } from '#course';
-import { lateRound, noReading } from '../causes/physical-clock.ts';
+import { lateRound, readingOfOtherId } from '../causes/physical-clock.ts';
 import type { PhysicalTypes } from '../protocol.ts';
 import { diameterOf } from '../worlds/graphs.ts';
 import { clockRate, neverSetBack, type Reading, statusShowsClock, timePassedOn } from './clock-values.ts';
@@ -169,7 +169,7 @@ export const everyReadAnswered = property<{ readonly tau: number; open: readonly
   class: 'liveness',
   rule: 'Every read request is answered with a reading, within τ at the latest.',
   source: 'handout, the interface',
-  cause: [noReading],
+  cause: [readingOfOtherId],
   lecture: 'physical-clocks',
   kind: 'eventually',
   initial: ({ options }) => ({ tau: networkOf(options).tau, open: [] }),

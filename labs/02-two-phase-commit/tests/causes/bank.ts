@@ -18,16 +18,11 @@ export function wrongBalance(run: Run, { account }: { account: string }): string
       'what it has in storage with what it rebuilds.'
     );
   }
-  if (message === undefined) return undefined;
+  if (message === undefined || own(before?.balances, account) === own(after?.balances, account)) return undefined;
   const name = showName(message.tx);
-  const outcome = 'outcome' in message ? message.outcome : undefined;
-  const decided = earlier.find((it) => it.boot === boot && it.outputs.some(({ tx }) => tx === message.tx));
-  if (outcome === 'commit' && decided === undefined)
-    return `The balance is wrong once ${node} is told to commit ${name} in #${n}. Look at how it applies the work.`;
-  if (own(before?.balances, account) === own(after?.balances, account)) return undefined;
   if (message.type === 'prepare')
     return `The balance changes in #${n}, on the prepare of ${name}. Only a commit may change it.`;
-  if (outcome === 'abort') return `The balance changes in #${n}, when ${node} hears that ${name} is aborted.`;
-  if (outcome !== 'commit') return undefined;
-  return `${node} decides ${name} in #${decided?.n}, but the balance changes when it is told again in #${n}.`;
+  const decided = earlier.find((it) => it.boot === boot && it.outputs.some(({ tx }) => tx === message.tx));
+  if (decided === undefined || !('outcome' in message) || message.outcome !== 'commit') return undefined;
+  return `${node} decides ${name} in #${decided.n}, but the balance changes when it is told again in #${n}.`;
 }

@@ -58,7 +58,7 @@ export function goesCold(run: Run): string | undefined {
   const hot = handlers.find((it) => isHot(it.after));
   if (hot === undefined) return `${node} stores ${name} in #${stores.n}, but its status never lists it as hot.`;
   const cold = handlers.find((it) => it.n > hot.n && !isHot(it.after));
-  if (cold === undefined) return `The status of ${node} still lists ${name} as hot, so look at which rumours it sends.`;
+  if (cold === undefined) return undefined;
   return `In #${cold.n}, ${name} is no longer hot in the status of ${node}. ${miscount(run, rumour, cold)}`.trimEnd();
 }
 

@@ -52,28 +52,6 @@ export function hastyConclusion(run: Run): string | undefined {
   return `${count} The acceptance in #${other.n} is for number ${other.message.n}, and must be counted separately.`;
 }
 
-/** A learner has received all that it needs. */
-export function ignoredNews(run: Run): string | undefined {
-  const { handlers, first, wait } = run;
-  const node = wait?.nodes.find(isLearner);
-  const boot = first !== undefined && first.node === node && first.message ? first.boot : run.lastBoot(node)[0]?.boot;
-  const own = handlers.filter((it) => it.node === node && it.boot === boot);
-  if (own.some(({ outputs }) => outputs.length > 0)) return undefined;
-  const [told] = received(own, 'learned');
-  // A learner may ignore a number once it has heard of a higher one.
-  const current = received(own, 'accepted').filter(({ n, message }, _, all) =>
-    all.every((it) => it.n > n || it.message.n <= message.n),
-  );
-  const complete = majorityAt(run, current);
-  if (told !== undefined && told.n < (complete?.n ?? Infinity))
-    return `${node} receives \`learned\` from ${told.from} in #${told.n}, but outputs nothing.`;
-  return (
-    complete &&
-    `By #${complete.n}, ${node} has received \`accepted\` for number ${complete.message.n} from a majority, but it ` +
-      'outputs nothing. Check how it counts the acceptors for each number.'
-  );
-}
-
 /** A proposer that is asked neither answers nor tries to find out. */
 export function ignoredQuery(run: Run): string | undefined {
   const own = run.lastBoot(awaitedProposer(run));
@@ -120,15 +98,6 @@ export function mistimedQuery(run: Run, most: number): string | undefined {
 export function keptSecret(run: Run): string | undefined {
   const node = run.wait?.nodes[0];
   const own = run.lastBoot(node);
-  const learns = own.find(({ outputs }) => outputs.length > 0);
-  if (learns !== undefined) {
-    const [output] = learns.outputs;
-    const told = learns.sends.flatMap(({ to, message }) =>
-      message.type === 'learned' && output?.type === 'learned' && message.value === output.value ? to : [],
-    );
-    const whom = told.length === 0 ? 'no other learner' : `only ${told.join(', ')}`;
-    return `${node} learns the value ${occasionOf(learns)}, and tells ${whom} in that handler.`;
-  }
   const knows = majorityAt(run, received(own, 'accepted'));
   if (node === undefined || !isProposer(node) || knows === undefined) return undefined;
   const query = received(own, 'query').findLast(

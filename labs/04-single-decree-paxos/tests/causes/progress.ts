@@ -10,7 +10,6 @@ import {
   type Run,
   recipients,
   shareOf,
-  sinceRestart,
   timerBehind,
 } from './run.ts';
 
@@ -42,8 +41,7 @@ export function stuckProposer(run: Run): string | undefined {
   const isDone = own.some((it) => sentIn(it, 'learned')) || majorityAt(run, received(own, 'accepted'));
   if (task === undefined || isDone) return undefined;
   const last = own.findLast(asksAcceptors);
-  if (last === undefined)
-    return `${node} has sent no prepare${sinceRestart(own)}. It should start an attempt ${occasionOf(task)}.`;
+  if (last === undefined) return undefined;
   const hasStopped = !run.wait?.timers.some((it) => it.node === node);
   const [start, next] = starts.slice(hasStopped ? -1 : -2);
   if (start === undefined) return undefined;
@@ -158,8 +156,7 @@ export function notReady(run: Run): string | undefined {
   const { node } = proposed;
   const earlier = own.filter(({ n }) => n < proposed.n);
   const start = startsIn(earlier).at(-1);
-  if (start === undefined)
-    return `${node} sends no prepare between the \`lead\` request and the value in #${proposed.n}.`;
+  if (start === undefined) return undefined;
   const attempt = earlier.filter(({ n }) => n >= start.n);
   const complete = majorityAt(run, answersIn(attempt, 'promise'));
   if (complete !== undefined && sentIn(proposed, 'prepare'))
@@ -173,9 +170,5 @@ export function notReady(run: Run): string | undefined {
       `In #${start.n}, ${node} sends its prepare only to ${asked.join(', ')}. Send it to all acceptors at once, so ` +
       'that phase 1 takes a single round trip.'
     );
-  if (complete === undefined || own.some((it) => sentIn(it, 'accept'))) return undefined;
-  return (
-    `${node} has a majority of promises in #${complete.n}, ` +
-    `but sends no accept when the value arrives in #${proposed.n}.`
-  );
+  return undefined;
 }

@@ -12,7 +12,7 @@ import {
   Violation,
   violationKind,
 } from '#course';
-import { ignoredNews, mistimedQuery } from '../causes/learner.ts';
+import { mistimedQuery } from '../causes/learner.ts';
 import type { Run } from '../causes/run.ts';
 import {
   deltaOf,
@@ -139,7 +139,7 @@ function deaf({ of, patience }: Listening, node: NodeId, at: number): Violation 
 /** A learner may forget the acceptances of a proposal once it has heard of a higher number. */
 export const learnsWhenTold = property<Listening>({
   ...learnedInTheEnd,
-  cause: [ignoredNews],
+  cause: [],
   kind: 'always',
   goal: 'a learner is told what was chosen',
   exercised: ({ exercised }) => exercised,

@@ -1,7 +1,7 @@
 /** Liveness properties: what must eventually happen once the network is healthy (parts B, C and D). */
 
 import { type Fold, type NodeId, Overdue, type Ref, showName, typed } from '#course';
-import { ignoredNews, ignoredQuery, tooFewQueries } from '../causes/learner.ts';
+import { ignoredQuery, tooFewQueries } from '../causes/learner.ts';
 import { endlessDuel, stuckProposer } from '../causes/progress.ts';
 import { anAttempt, isAcceptor, isLearner, isProposer, learningOf, type PaxosTypes, valueIn } from '../protocol.ts';
 import { acceptedByHalf, type Choice, count, noChoice } from './choice.ts';
@@ -126,7 +126,7 @@ export const learnedInTheEnd = property<Progress>({
   class: 'liveness',
   rule: 'Every learner that is up eventually learns the chosen value, even if it missed every message about it.',
   source: 'Lamport 2001, §2.3',
-  cause: [ignoredNews, tooFewQueries, ignoredQuery, stuckProposer],
+  cause: [tooFewQueries, ignoredQuery, stuckProposer],
   lecture: 'learners',
   kind: 'eventually',
   ...progress,
@@ -171,7 +171,7 @@ export const duelsEnd = property<Progress>({
     'Proposers do not keep pre-empting each other: ' +
     'once the network is healthy, a value is eventually chosen and learned.',
   source: 'Lamport 2001, §2.4',
-  cause: [ignoredNews, endlessDuel, ignoredQuery, stuckProposer],
+  cause: [endlessDuel, ignoredQuery, stuckProposer],
   lecture: 'progress',
   kind: 'eventually',
   ...duelling(100),

@@ -1,18 +1,14 @@
 /** Why a follower does not answer its leader as it should. */
 
 import type { AtIndex } from '../rules/entries.ts';
-import { type Handler, isRefusal, isReply, isRequest, logOf, type Run } from './run.ts';
+import { type Handler, isReply, isRequest, logOf, type Run } from './run.ts';
 
 export function missingReply({ first, handlers }: Run): string | undefined {
   if (first === undefined || !isRequest(first.message)) return undefined;
   const { node, n, from } = first;
   const isAnswer = ({ to, message }: Handler['sends'][number]) => to === from && isReply(message);
-  const answering = handlers.find((it) => it.node === node && it.n >= n && it.sends.some(isAnswer));
-  const reply = answering?.sends.find(isAnswer)?.message;
-  if (answering === undefined || !isReply(reply))
-    return `${node} sends ${from} no reply in #${n} or later. Even a request that changes nothing needs one.`;
-  const says = isRefusal(reply) ? 'is a refusal' : `has matchIndex ${reply.matchIndex}`;
-  return `The next reply from ${node} to ${from}, in #${answering.n}, ${says}.`;
+  if (handlers.some((it) => it.node === node && it.n >= n && it.sends.some(isAnswer))) return undefined;
+  return `${node} sends ${from} no reply in #${n} or later. Even a request that changes nothing needs one.`;
 }
 
 /** Whether the refused request starts right after the follower's snapshot. */

@@ -3,22 +3,12 @@
  * followers and back, and describe the first thing that is missing.
  */
 
-import * as raft from '#lab/shared/raft';
+import type * as raft from '#lab/shared/raft';
 import { nameOf } from '../rules/entries.ts';
 import { awaitedIndexOf, awaitedOperationOf } from '../rules/waits.ts';
 import { type Leadership, leadershipOf } from './leadership.ts';
 import { entryStuck } from './replication.ts';
 import { appendsIn, appliedIn, completesQuorum, type Handler, isOf, isRequest, type Run, sentAt } from './run.ts';
-
-function noLeader({ handlers, wait }: Run): string | undefined {
-  // A leader that the test plays reports no status.
-  const lastLeader = handlers.findLast(({ message }) => isRequest(message))?.from;
-  if (lastLeader !== undefined && !raft.isJudged(lastLeader)) return undefined;
-  const stands = handlers.findLast(({ before, after }) => after?.role === 'candidate' && after.term !== before?.term);
-  const since = stands !== undefined && stands.n > (wait?.since ?? 0);
-  const detail = since ? `${stands.node} starts the last one in #${stands.n}` : 'none starts while the test waits';
-  return `No running server is leader at the end, so look at the elections: ${detail}.`;
-}
 
 /** The operation that the violation is about. */
 export function awaitedIn({ violation, first, handlers }: Run): raft.ClientRequest | undefined {
@@ -35,17 +25,12 @@ function indexOf({ log }: Leadership, request: raft.ClientRequest): number | und
 }
 
 function commandStuck(leader: Leadership, arrival: Handler, request: raft.ClientRequest): string | undefined {
-  const { run, node } = leader;
-  const own = run.bootUpTo(leader.handlers.at(-1) ?? arrival);
+  const own = leader.run.bootUpTo(leader.handlers.at(-1) ?? arrival);
   const appends = own.flatMap((it) =>
     appendsIn(it).flatMap(({ index, command }) => (isOf(request, command) ? { n: it.n, index } : [])),
   );
   const index = appends.find(({ n }) => n >= arrival.n)?.index ?? indexOf(leader, request);
-  if (index !== undefined) return entryStuck(leader, index);
-  if (!leader.isOld(arrival) || own.some((it) => appliedIn(it).some(({ command }) => isOf(request, command))))
-    return undefined;
-  const earlier = appends[0] ? ` It appended a copy in #${appends[0].n}, which is no longer in its log.` : '';
-  return `${node} receives the command as leader in #${arrival.n}, but does not append it.${earlier}`;
+  return index === undefined ? undefined : entryStuck(leader, index);
 }
 
 /** Mentions an older request of the same client that arrives while this one waits. */
@@ -70,11 +55,13 @@ function commandUnanswered(leader: Leadership, arrival: Handler, request: raft.C
     (it) => it.n < arrival.n && isOf(request, it.request) && it.before?.role === 'leader',
   );
   const retry = isRetry ? ` The request in #${arrival.n} is a retry, which needs a reply too.` : '';
+  const reason = retry + displacing(leader, arrival, request);
+  if (reason === '') return undefined;
   const fact =
     applied.n < arrival.n
       ? `${node} has already applied the command in #${applied.n}, but does not send the saved result.`
       : `${node} applies the command in #${applied.n}, but does not reply.`;
-  return fact + retry + displacing(leader, arrival, request);
+  return fact + reason;
 }
 
 function readUnanswered(leader: Leadership, arrival: Handler, request: raft.ClientRequest): string | undefined {
@@ -106,7 +93,7 @@ function readUnanswered(leader: Leadership, arrival: Handler, request: raft.Clie
 export function stall(run: Run): string | undefined {
   if (run.wait === undefined) return undefined;
   const leader = leadershipOf(run);
-  if (leader === undefined) return noLeader(run);
+  if (leader === undefined) return undefined;
   const index = awaitedIndexOf(run.violation) ?? 0;
   if (index > 0) return entryStuck(leader, index);
   const request = awaitedIn(run);
@@ -116,9 +103,7 @@ export function stall(run: Run): string | undefined {
   const arrival = arrivals.find(({ n }) => n >= (run.wait?.since ?? 0)) ?? arrivals.at(-1);
   if (arrival === undefined) {
     const inherited = indexOf(leader, request);
-    const stuck = inherited === undefined ? undefined : entryStuck(leader, inherited);
-    const won = leader.handlers[0]?.n;
-    return stuck ?? `${leader.node} wins term ${leader.term} in #${won}, and the request does not reach it after that.`;
+    return inherited === undefined ? undefined : entryStuck(leader, inherited);
   }
   if (!awaitedOperationOf(run.violation)?.isReply) return commandStuck(leader, arrival, request);
   const isAnswer = (output: raft.ReplicationOutput) => output.type === 'reply' && isOf(request, output);

@@ -19,14 +19,13 @@ import {
 
 // ── From the leader to one follower ─────────────────────────────────────────────────────────────────────────────────
 
-function unanswered(leader: Leadership, follower: NodeId): string | undefined {
-  const own = leader.run.handlersOf(follower);
-  const answered = own.findLast(({ sends }) => sends.some(({ message }) => isReply(message)))?.n ?? 0;
-  const ignored = own.filter(({ n, message }) => n > answered && isRequest(message) && message.term === leader.term);
-  const first = ignored[0];
-  const last = ignored.at(-1);
-  if (!raft.isJudged(follower) || first === undefined || first === last || !leader.isOld(first)) return undefined;
-  return `From #${first.n} on, ${follower} answers none of the requests that it receives.`;
+/** Whether the follower has stopped answering, which the leader cannot help. */
+function isSilent({ run, term }: Leadership, follower: NodeId): boolean {
+  const own = run.handlersOf(follower);
+  const since = own.slice(own.findLastIndex(({ sends }) => sends.some(({ message }) => isReply(message))) + 1);
+  return (
+    raft.isJudged(follower) && since.filter(({ message }) => isRequest(message) && message.term === term).length > 1
+  );
 }
 
 function neverBacksUp(leader: Leadership, follower: NodeId): string | undefined {
@@ -111,10 +110,7 @@ function notCommitted(leader: Leadership, follower: NodeId, index: number): stri
 }
 
 const followerStuck = (leader: Leadership, follower: NodeId, index: number): string | undefined =>
-  unanswered(leader, follower) ??
-  neverBacksUp(leader, follower) ??
-  notSent(leader, follower, index) ??
-  notCommitted(leader, follower, index);
+  neverBacksUp(leader, follower) ?? notSent(leader, follower, index) ?? notCommitted(leader, follower, index);
 
 // ── From the leader's log to a commit ───────────────────────────────────────────────────────────────────────────────
 
@@ -136,7 +132,7 @@ function notCounted(leader: Leadership, index: number): string | undefined {
 /** Why this index of the leader's log is not committed at the servers that the test waits for. */
 export function entryStuck(leader: Leadership, index: number): string | undefined {
   const { run, node, commitIndex, log } = leader;
-  if (index > raft.lastIndexOf(log)) return `The log of the leader, ${node}, ends at index ${raft.lastIndexOf(log)}.`;
+  if (index > raft.lastIndexOf(log)) return undefined;
   const others = run.nodes.map((it) => it.node).filter((id) => id !== node && raft.isMember(log.base, id));
   const isCommitted = index <= commitIndex;
   if (!isCommitted && (leader.isAlone || completesQuorum(run, node, leader.receipts(index))))
@@ -147,6 +143,7 @@ export function entryStuck(leader: Leadership, index: number): string | undefine
   const suspects = others.filter((id) => isRunning(run, id) && isReached(id) && takesPart(id));
   return suspects
     .filter((id) => !isCommitted || run.wait?.nodes.includes(id))
+    .filter((id) => !isSilent(leader, id))
     .map((id) => followerStuck(leader, id, index))
     .find(Boolean);
 }

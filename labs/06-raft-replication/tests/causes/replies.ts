@@ -131,11 +131,7 @@ export function operands(run: Run): string | undefined {
   const executed = commandsOn(key, run, handler).commands.filter(({ after }) => after === undefined);
   const inherited = key in {} ? ` If your store is a plain object, it already has the key ${quoted(key)}.` : '';
   const own = executed.find(({ command }) => isOf(request, command));
-  if (own === undefined) {
-    const last = executed.slice(-3).map((it) => `${describeCommand(it)} at index ${it.index}`);
-    if (last.length === 0) return inherited.trim() || undefined;
-    return `Follow the value through the latest commands on this key: ${last.join(', ')}.${inherited}`;
-  }
+  if (own === undefined) return inherited.trim() || undefined;
   const { n, index, command, old } = own;
   const compared = command.op.type === 'cas' ? `, and its \`old\` is ${quoted(command.op.old)}` : '';
   const unwritten = own === executed[0] && old === '' ? ', as every key does at first' : '';
@@ -146,14 +142,15 @@ export function operands(run: Run): string | undefined {
 }
 
 export const earlyReply = inHandler((handler, run, reply: Id) => {
-  const { node, n, after } = handler;
+  const { node, after } = handler;
   const written = run.bootUpTo(handler).findLast((it) => appendsIn(it).some((e) => isOf(reply, e.command)));
   const index = written && appendsIn(written).find(({ command }) => isOf(reply, command))?.index;
   if (written === undefined || index === undefined) return undefined;
-  const appends = `${node} appends the command at index ${index} in #${written.n}`;
-  if (index <= (after?.commitIndex ?? 0))
-    return `${appends}, but another entry is committed there. Before you reply, check whose command is applied.`;
-  return `${appends}, and replies in #${n}, on ${triggerOf(handler)}, while its commitIndex is ${after?.commitIndex}.`;
+  if (index > (after?.commitIndex ?? 0)) return undefined;
+  return (
+    `${node} appends the command at index ${index} in #${written.n}, but another entry is committed there. ` +
+    'Before you reply, check whose command is applied.'
+  );
 });
 
 export const unconfirmedRead = inHandler((handler, { first }) => {

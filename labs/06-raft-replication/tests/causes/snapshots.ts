@@ -28,19 +28,10 @@ export const lastEntryInSnapshot = inHandler(({ node, message, sends }, run) => 
   return `${ends} Elections must use that as the last entry, also just after an installation or a boot.`;
 });
 
-export const notCompacted = inHandler((handler, run, { compactAfter }: { compactAfter: number }) => {
-  const { node } = handler;
+export const notDiscarded = inHandler(({ node }, run) => {
   const { first, snapshotIndex } = logOf(run, node);
-  if (snapshotIndex >= first)
-    return `${node} has a snapshot up to index ${snapshotIndex}, but has not discarded the entries that it covers.`;
-  const limit = snapshotIndex + compactAfter;
-  const due = run.bootUpTo(handler).find((it) => appliedIn(it).some(({ index }) => index >= limit));
-  if (!due?.before || !due.after) return undefined;
-  const { n, before, after } = due;
-  return (
-    `A snapshot is due at index ${limit}. In #${n}, ${node} is a ${after.role} and its commitIndex goes from ` +
-    `${before.commitIndex} to ${after.commitIndex}, but it never stores a snapshot that reaches index ${limit}.`
-  );
+  if (snapshotIndex < first) return undefined;
+  return `${node} has a snapshot up to index ${snapshotIndex}, but has not discarded the entries that it covers.`;
 });
 
 const upTo = (run: Run, { node, n }: Handler): Handler[] => run.handlersOf(node).filter((it) => it.n <= n);

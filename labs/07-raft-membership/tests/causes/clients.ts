@@ -19,21 +19,16 @@ export function awaitedClient({ violation, handlers }: Run): Handler | undefined
   return fitting.findLast(({ before }) => before?.role === 'leader') ?? fitting.at(-1);
 }
 
-function commandDropped(leader: Leader, asked: Handler): string {
-  const drops = `${leader.node} does not append the command that it receives in #${asked.n}`;
+function commandDropped(leader: Leader, asked: Handler): string | undefined {
   const open = openAt(leader, asked);
   const request = open && operatorRequestIn(open);
-  if (open !== undefined && request !== undefined) {
-    const meanwhile = `${drops}, while ${describeRequest(request)} is open`;
-    if (!mayTransferFor(request, leader.node)) return `${meanwhile}. Only a transfer may stop commands.`;
-    const answered = answerOf(leader, request.id)?.handler;
-    if (answered !== undefined) return `${meanwhile}, nor after it has answered that request in #${answered.n}.`;
-    return `${meanwhile}. ${neverGivesUp(leader, open)}`;
-  }
-  const transfer = leader.run
-    .handlersOf(leader.node)
-    .findLast((it) => it.n < asked.n && it.request?.type === 'transfer' && it.before?.role === 'leader');
-  return `${drops}${transfer === undefined ? '' : `, although the transfer from #${transfer.n} is over`}.`;
+  if (open === undefined || request === undefined) return undefined;
+  const meanwhile =
+    `${leader.node} does not append the command that it receives in #${asked.n}, ` +
+    `while ${describeRequest(request)} is open`;
+  if (!mayTransferFor(request, leader.node)) return `${meanwhile}. Only a transfer may stop commands.`;
+  const timeout = answerOf(leader, request.id) === undefined ? neverGivesUp(leader, open) : undefined;
+  return timeout && `${meanwhile}. ${timeout}`;
 }
 
 export function notServed(leader: Leader, asked: Handler): string | undefined {
@@ -57,10 +52,11 @@ export function notServed(leader: Leader, asked: Handler): string | undefined {
   }
   const applied = later.find(({ outputs }) => outputs.some((it) => it.type === 'applied' && isIt(it.command)));
   if (applied !== undefined) {
-    if (!raft.awaitedOperationOf(run.violation)?.isReply) return undefined;
-    const meanwhile =
-      changed && changed.n <= applied.n ? ` The command waited across the change in #${changed.n}.` : '';
-    return `${node} applies the command in #${applied.n}, but does not reply.${meanwhile}`;
+    if (!raft.awaitedOperationOf(run.violation)?.isReply || !changed || changed.n > applied.n) return undefined;
+    return (
+      `${node} applies the command in #${applied.n}, but does not reply. ` +
+      `The command waited across the change in #${changed.n}.`
+    );
   }
   const isAppended = [...log.entries, ...reign.flatMap(raft.appendsIn)].some(({ command }) => isIt(command));
   return isAppended || !isPast(leader, asked) ? undefined : commandDropped(leader, asked);

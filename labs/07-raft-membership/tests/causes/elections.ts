@@ -34,15 +34,3 @@ export function neverStands(run: Run, view: View): string | undefined {
     `and its commitIndex is ${commitIndex}.`
   );
 }
-
-export function ignoresCandidate(run: Run, { node, options }: View): string | undefined {
-  const own = run.handlersOf(node);
-  const asked = own.findLast(({ message }) => message?.type === 'requestVote');
-  if (asked?.message?.type !== 'requestVote' || !asked.after || asked.after.term >= asked.message.term)
-    return undefined;
-  const ignores = `${node} ignores the requestVote from ${asked.from} in #${asked.n}`;
-  if (asked.message.transfer) return `${ignores}, although it has transfer: true.`;
-  const heard = own.findLast(({ message, before }) => raft.isFromLeader(message ?? null) || before?.role === 'leader');
-  if (heard !== undefined && asked.event.at - heard.event.at <= 1000 * options.electionTimeoutMax) return undefined;
-  return `${ignores}, although it has not heard from a leader within electionTimeoutMax.`;
-}

@@ -10,8 +10,7 @@ import {
   retriesInVain,
   starvesOperator,
 } from '../rules/waits.ts';
-import { ignoresCandidate } from './elections.ts';
-import { ackOf, answerOf, commitOf, isPast, type Leader, openAt } from './leadership.ts';
+import { ackOf, answerOf, isPast, type Leader, openAt } from './leadership.ts';
 import { notRepaired } from './replication.ts';
 import { changeIn, type Handler, operatorRequestIn, type Run } from './run.ts';
 
@@ -54,21 +53,21 @@ export function wrongId({ run, reign, node }: Leader): string | undefined {
 }
 
 /** For a request that the leader has not answered, and should have given up on. */
-export function neverGivesUp(leader: Leader, asked: Handler): string {
+export function neverGivesUp(leader: Leader, asked: Handler): string | undefined {
   const isLong = ({ ms }: { readonly ms: number }) => ms > leader.options.heartbeatInterval;
   const timer = asked.timersSet.find(isLong)?.name;
   if (timer === undefined)
     return `${leader.node} sets no timeout in #${asked.n}, so check what else should end the wait.`;
   const set = `The timer \`${timer}\` from #${asked.n}`;
   for (const handler of leader.reign.filter(({ n }) => n >= asked.n)) {
-    if (handler.timer === timer) return `${set} fires in #${handler.n}, without an answer.`;
+    if (handler.timer === timer) return undefined;
     const last = handler.event.effects.findLast(
       (it) => (it.kind === 'set-timer' || it.kind === 'cancel-timer') && it.name === timer,
     );
     if (last?.kind === 'cancel-timer') return `${set} is cancelled in #${handler.n}.`;
     if (last !== undefined && handler !== asked) return `${set} is postponed in #${handler.n}.`;
   }
-  return `${set} has not fired.`;
+  return undefined;
 }
 
 function notHandedOver(leader: Leader, asked: Handler, successor: NodeId): string | undefined {
@@ -82,7 +81,7 @@ function notHandedOver(leader: Leader, asked: Handler, successor: NodeId): strin
       return `${successor} receives timeoutNow in #${told.n}, and does not stand.`;
     if (told.sends.some(({ message }) => message.type === 'requestVote' && !message.transfer))
       return `${successor} stands in #${told.n}, but without transfer: true.`;
-    return firstOf(run.nodes, (view) => ignoresCandidate(run, view));
+    return undefined;
   }
   const appended = during.find((it) => it !== asked && raft.appendsIn(it).length > 0);
   const level = ackOf(leader, successor, raft.lastIndexOf(log));
@@ -145,7 +144,7 @@ function refusedAsBusy(leader: Leader, asked: Handler, refused: Handler): string
 }
 
 export function notCarriedOut(leader: Leader, asked: Handler): string | undefined {
-  const { run, node, log, reign } = leader;
+  const { run, node, reign } = leader;
   const request = operatorRequestIn(asked);
   const present = asked.before?.configuration;
   if (request === undefined || present === undefined || !reign.includes(asked)) return undefined;
@@ -164,9 +163,5 @@ export function notCarriedOut(leader: Leader, asked: Handler): string | undefine
     return answer === undefined && isPast(leader, asked) ? neverGivesUp(leader, asked) : undefined;
   }
   if (!isPast(leader, asked) || (answer !== undefined && reason !== 'notCaughtUp')) return undefined;
-  if (!reign.some((it) => it.n >= asked.n && changeIn(it))) return notAppended(leader, asked, request);
-  const committed = commitOf(leader, raft.configurationIndexOf(log));
-  if (answer !== undefined || leader.configuration.next !== null || !committed || !isPast(leader, committed))
-    return undefined;
-  return `${node} commits its configuration in #${committed.n}, but does not answer the request from #${asked.n}.`;
+  return reign.some((it) => it.n >= asked.n && changeIn(it)) ? undefined : notAppended(leader, asked, request);
 }

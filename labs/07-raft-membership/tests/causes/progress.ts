@@ -6,7 +6,7 @@
 import { firstOf, involves } from '#course';
 import * as raft from '#lab/06-raft-replication';
 import { awaitedClient, notServed } from './clients.ts';
-import { ignoresCandidate, neverStands } from './elections.ts';
+import { neverStands } from './elections.ts';
 import { leaderOf } from './leadership.ts';
 import { awaitedRequest, notCarriedOut, serversIn, wrongId } from './operator.ts';
 import { notCommitted, notRepaired, staysJoint } from './replication.ts';
@@ -22,17 +22,9 @@ export function stalled(run: Run): string | undefined {
     involves(run.violation, node) ||
     (request !== undefined && serversIn(request).includes(node));
   const named = run.nodes.filter(isWaitedFor);
-  const notLeading =
-    asked?.before && asked.before.role !== 'leader'
-      ? `${asked.node} is a ${asked.before.role}, not the leader, when the request arrives in #${asked.n}.`
-      : undefined;
   if (leader === undefined) {
     const servers = [...named, ...run.nodes].filter(({ node }) => raft.isJudged(node));
-    return (
-      firstOf(servers, (view) => neverStands(run, view)) ??
-      firstOf(servers, (view) => ignoresCandidate(run, view)) ??
-      notLeading
-    );
+    return firstOf(servers, (view) => neverStands(run, view));
   }
   const { role } = Object(run.violation.absent?.pattern);
   if (asked === undefined && (role === 'candidate' || role === 'leader'))
@@ -43,8 +35,7 @@ export function stalled(run: Run): string | undefined {
       : (wrongId(leader) ?? staysJoint(leader))) ??
     (ofOperator && notCarriedOut(leader, ofOperator)) ??
     notCommitted(leader) ??
-    firstOf(named, ({ node }) => notRepaired(leader, node)) ??
-    notLeading
+    firstOf(named, ({ node }) => notRepaired(leader, node))
   );
 }
 

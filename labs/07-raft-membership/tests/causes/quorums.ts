@@ -2,7 +2,7 @@
 import type { NodeId } from '#course';
 import * as raft from '#lab/06-raft-replication';
 import { without } from '../rules/requests.ts';
-import { aboutCulprit, type Handler, logOf, type Run, sendsEntries, truncationIn, type View } from './run.ts';
+import { aboutCulprit, logOf, type Run, truncationIn, type View } from './run.ts';
 
 export const areQuorum = (servers: readonly NodeId[], configuration: raft.Configuration): boolean =>
   raft.isQuorum(configuration, (id) => servers.includes(id));
@@ -70,26 +70,16 @@ export const stoodAsOutsider = aboutCulprit(({ node, n, message, earlier }) => {
   return `${node} was a voter until ${how}#${demoted.n}, and in #${n} it still acts as one.`;
 });
 
-/** `late`: the handler that comes too late. */
-function noTimerFired(run: Run, late: Handler | undefined): string | undefined {
-  if (late === undefined) return undefined;
+/** For a leader whose heartbeats are overdue. */
+export function noTimerFired(run: Run): string | undefined {
+  const waited = run.handlersOf(run.wait?.nodes[0]).filter(({ n }) => n > (run.wait?.since ?? 0));
+  // The last handler is the one that comes too late.
+  const late = waited.at(-1);
+  if (late === undefined || waited.slice(0, -1).some(({ timer }) => timer !== undefined)) return undefined;
   const earlier = run.bootUpTo(late).slice(0, -1);
   const last = earlier.at(-1);
   if (last === undefined) return undefined;
   const names = [...raft.timersAfter(earlier).keys()].map((name) => `\`${name}\``);
   const has = names.length === 0 ? 'has no timer set' : `has set only ${names.join(', ')}, and no timer fires in time`;
   return `After #${last.n}, ${late.node} ${has}. Check where the heartbeat timer is set.`;
-}
-
-export function heartbeatMissing(run: Run): string | undefined {
-  const [leader] = run.wait?.nodes ?? [];
-  const [member = ''] = run.violation.absent?.to ?? [];
-  // The last handler is the one that comes too late.
-  const waited = run.handlersOf(leader).filter(({ n }) => n > (run.wait?.since ?? 0));
-  const fired = waited.slice(0, -1).filter(({ timer }) => timer !== undefined);
-  const beat = fired.findLast((it) => sendsEntries(it)) ?? fired.at(-1);
-  if (beat === undefined) return noTimerFired(run, waited.at(-1));
-  const whom = beat.after?.configuration.learners.includes(member) ? `the learner ${member}` : member;
-  const others = sendsEntries(beat) ? 'sends heartbeats, but none' : 'sends nothing';
-  return `When the timer \`${beat.timer}\` fires in #${beat.n}, ${leader} ${others} to ${whom}.`;
 }

@@ -54,13 +54,7 @@ export function notCommitted(leader: Leader): string | undefined {
   const having = [node, ...acks.flatMap(({ from }) => from ?? [])];
   if (!areQuorum(having, configuration)) return firstOf(voters, (id) => notRepaired(leader, id));
   const tally = raft.describeVotes(new Set(having), configuration);
-  const facts = `${node} does not commit index ${index}, although these servers have it: ${tally}.`;
-  const changed = reign.findLast(changeIn);
-  if (changed === undefined || acks.some(({ n }) => n > changed.n)) return facts;
-  return (
-    `${facts} After the change in #${changed.n}, that needs no further reply. ` +
-    'Check that you also count after an append.'
-  );
+  return `${node} does not commit index ${index}, although these servers have it: ${tally}.`;
 }
 
 export function staysJoint(leader: Leader): string | undefined {

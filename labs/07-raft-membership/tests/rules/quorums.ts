@@ -14,7 +14,7 @@ import {
 } from '#course';
 import * as raft from '#lab/06-raft-replication';
 import { stalled } from '../causes/progress.ts';
-import { heartbeatMissing, miscounted, needsTooMany, stoodAsOutsider } from '../causes/quorums.ts';
+import { miscounted, needsTooMany, noTimerFired, stoodAsOutsider } from '../causes/quorums.ts';
 import type { Run } from '../causes/run.ts';
 import type { MembershipTypes } from '../protocol.ts';
 import { isLeaving, type MembershipFacts, statusIn } from './requests.ts';
@@ -146,7 +146,7 @@ export const membersServed: AnyProperty = {
   class: 'liveness',
   rule: 'A leader sends heartbeats to all members of its configuration, including learners and new members.',
   source: 'thesis §4.2.1',
-  cause: [heartbeatMissing],
+  cause: [noTimerFired],
   lecture: 'learners',
 };
 

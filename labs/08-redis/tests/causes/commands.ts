@@ -75,17 +75,11 @@ export function unconfirmed(run: Run): Finding {
   const { id, replicas: wanted, timeout } = wait.request;
   const master = write.node;
   const answer = run.handlersOf(master).find(({ outputs }) => outputs.some((it) => it && 'id' in it && it.id === id));
-  if (answer && msBetween(wait, answer) < timeout)
-    return `${master} gave another answer in #${answer.n}, before the timeout.`;
+  if (answer && msBetween(wait, answer) < timeout) return undefined;
   const { replId, offset } = positionOf(write.after);
   const hasIt = (position: Position) => position.replId === replId && position.offset >= offset;
   const reports = reportsIn(run.handlersOf(master)).filter(({ message }) => hasIt(message));
-  const firstReports = reports.filter((it) => reports.find(({ from }) => from === it.from) === it);
-  const deciding = firstReports[wanted - 1];
-  if (deciding)
-    return answer && answer.n < deciding.n
-      ? undefined
-      : `By #${deciding.n}, enough replicas had reported the write, so look at how ${master} counts reports.`;
+  if (new Set(reports.map(({ from }) => from)).size >= wanted) return undefined;
   const replicas = nodes.filter((it) => it.isUp && it.status?.master === master).map(({ node }) => node);
   const silent = replicas.find((node) => !reports.some(({ from }) => from === node));
   if (silent === undefined) return undefined;

@@ -100,9 +100,5 @@ export function stuckMove(run: Run, { slot }: { slot: number }): Finding {
       ? undefined
       : `${source.node} keeps sending handOver, as in #${n}, but ${target.node} does not claim the slot.`;
   const answer = received(ofNode(recent, source.node), 'restored').find((it) => it.message.key === message.key);
-  if (!answer) return `${sends}, but gets no \`restored\` for that key.${obstacles(run, target.node, slot)}`;
-  const isKept = source.status?.data?.some(([key]) => key === message.key);
-  return isKept
-    ? `${source.node} got \`restored\` in #${answer.n}, but still has ${showName(message.key)}.`
-    : undefined;
+  return answer ? undefined : `${sends}, but gets no \`restored\` for that key.${obstacles(run, target.node, slot)}`;
 }

@@ -94,19 +94,12 @@ export function stuckReplica(run: Run): Finding {
   const { node } = replica;
   const recent = lastThird(run);
   // A replica is right to ignore a stream that is empty or does not fit.
-  const copy = copiesIn(ofNode(recent, node)).findLast(
+  const isAnswered = copiesIn(ofNode(recent, node)).some(
     ({ from, message, before }) =>
       from === master &&
       (message.type !== 'stream' || (message.entries.length > 0 && isAt(message, positionOf(before)))),
   );
-  if (copy) {
-    if (!isAt(positionOf(copy.before), positionOf(copy.after))) return undefined;
-    const { n, message, before } = copy;
-    const stayed = `${node} received a ${message.type} in #${n}, but stayed where it was`;
-    return isAt(startOf(message), positionOf(before))
-      ? `${stayed}, although the message fits its position.`
-      : `${stayed}. The message is for a replica at ${showPosition(startOf(message))}.`;
-  }
+  if (isAnswered) return undefined;
   const report = reportsIn(ofNode(recent, master)).findLast(({ from }) => from === node);
   if (!report) {
     const last = sent(run.handlersOf(node), 'psync', 'ack').findLast(({ to }) => to === master)?.by;

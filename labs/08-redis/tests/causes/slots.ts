@@ -62,10 +62,7 @@ export function collisionStays(run: Run): Finding {
   const [a, b] = [one, other].map((node) =>
     ofNode(recent, node).findLast(({ before, after }) => ownEpoch(node, before) !== ownEpoch(node, after)),
   );
-  if (a && b) return `Both take a new epoch, ${one} in #${a.n} and ${other} in #${b.n}, and so they collide again.`;
-  const heartbeat = received(ofNode(recent, one), 'heartbeat').findLast(({ from }) => from === other);
-  if (a || b || !heartbeat) return undefined;
-  return `${one} still gets heartbeats from ${other}, as in #${heartbeat.n}, but neither of them takes a new epoch.`;
+  return a && b && `Both take a new epoch, ${one} in #${a.n} and ${other} in #${b.n}, and so they collide again.`;
 }
 
 export function rivalClaims(run: Run, { slot }: { slot: number }): Finding {
@@ -108,8 +105,7 @@ export function stuckElection(run: Run): Finding {
     return `${node} has flagged ${dead} FAIL, but has sent no askFailover ${since(last)}.`;
   }
   const { node, n, epoch, voters, split } = election;
-  if (voters.length >= majorityOf(ready[0].options.shards?.length ?? 0))
-    return `${node} stood in #${n}, and got a majority from ${list(voters)}, but did not claim the slots.`;
+  if (voters.length >= majorityOf(ready[0].options.shards?.length ?? 0)) return undefined;
   const others = mastersIn(run).filter((it) => it.node !== dead && !voters.includes(it.node));
   const unaware = others.find(({ status }) => !status?.failed?.includes(dead));
   if (unaware) return `${node} stood in #${n}, but ${unflagged(run, unaware.node, dead)}`;
@@ -117,8 +113,7 @@ export function stuckElection(run: Run): Finding {
   const request = received(run.handlers, 'askFailover').findLast(
     (it) => it.from === node && it.message.epoch === epoch && others.some((other) => other.node === it.node),
   );
-  if (!request) return `${node} stood in #${n}, but its askFailover did not reach a majority of the masters.`;
-  if (!request.before?.failed?.includes(dead) || sentIn(request, 'vote')) return undefined;
+  if (!request?.before?.failed?.includes(dead) || sentIn(request, 'vote')) return undefined;
   return (
     `${request.node} had flagged ${dead} FAIL, but gave ${node} no vote in #${request.n}. Compare that request with ` +
     'the conditions for a vote.'

@@ -294,9 +294,7 @@ export const statements = {
               second?.message?.type === 'askVote' && second.message.epoch === second.before?.currentEpoch,
           },
         ),
-        causeOf([sentinel.withholdsOpinion, sentinel.doesNotAsk], causes.silenceUnnoticed),
         causeOf(fallsSilent, noTimer),
-        causeOf(sentinel.doesNotStand, causes.notStanding),
         causeOf(
           sentinel.doesNotPromote,
           'It had enough votes, counting its own, and a replica to choose. Check its threshold, and which ' +

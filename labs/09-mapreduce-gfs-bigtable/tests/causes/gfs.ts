@@ -3,7 +3,7 @@ import { type FailingRun, msBetween, type NodeId, outputs, type RanHandler, rece
 import type { GfsMessage, GfsOptions, Of, Replica } from '../../messages.ts';
 import type { Acknowledged, GfsTypes } from '../protocol.ts';
 import { showRecord } from '../rules/names.ts';
-import { currentBoot, repetition, secondHalf, silentNode } from './run.ts';
+import { repetition, secondHalf, silentNode } from './run.ts';
 
 export type Run = FailingRun<GfsTypes>;
 type Handler = RanHandler<GfsTypes>;
@@ -261,21 +261,6 @@ export function missedInRead(run: Run, { id }: { id: string }): string | undefin
   return undefined;
 }
 
-/** A node that keeps getting the first type of message, and sends none of the second. */
-function ignored(late: readonly Handler[], type: GfsMessage['type'], answer: GfsMessage['type']): string | undefined {
-  const [one, again] = repetition(received(late, type), ({ node }) => node);
-  if (!one || !again || sent(late, answer).length > 0) return undefined;
-  const { message, before, node, n } = one;
-  const isOther = 'version' in message && before !== null && message.version !== before.version;
-  const versions = isOther
-    ? ` The first is for version ${message.version}, and ${node} has version ${before.version}.`
-    : '';
-  return (
-    `${node} keeps getting \`${type}\`, as in #${n} and #${again.n}, ` +
-    `but sends no \`${answer}\` in return.${versions}`
-  );
-}
-
 /** Where the replacement of a replica has stopped. */
 function stalledRepair(run: Run, late: readonly Handler[]): string | undefined {
   const down = run.nodes.filter(({ isUp }) => !isUp).map(({ node }) => node);
@@ -294,38 +279,12 @@ function stalledRepair(run: Run, late: readonly Handler[]): string | undefined {
         `which has been down since #${run.crashesOf(dead).at(-1)}.`
       );
   }
-  const finalVersion = (node: NodeId) => versionOf(run.nodes.find((it) => it.node === node)?.status ?? null);
-  const [copy, again] = received(late, 'copy').filter(({ node, message }) => message.version > finalVersion(node));
-  if (copy && again)
-    return `${copy.node} gets a copy of version ${copy.message.version} in #${copy.n}, but does not take it.`;
-  return silentNode(run, late, 'chunkserver') ?? ignored(late, 'clone', 'copy');
+  return silentNode(run, late, 'chunkserver');
 }
 
-/** What a master that does nothing has to go on. */
-function idleMaster(run: Run, late: readonly Handler[], omission: string): string | undefined {
-  const heartbeats = received(late, 'heartbeat');
-  const [first] = heartbeats;
-  if (first === undefined) return undefined;
-  const versions = new Map(heartbeats.map(({ from, message }) => [from, message.version]));
-  const heard = [...versions].sort().map(([node, version]) => `${node} (version ${version})`);
-  const finding = `Late in the run, the master hears from ${heard.join(', ')} (see #${first.n}), but ${omission}.`;
-  const own = currentBoot(run, first.node);
-  const order = sent(own, 'newVersion', 'clone', 'lease').at(-1);
-  if (order === undefined) {
-    const start = first.boot > 1 ? `its restart in #${own[0]?.n}` : 'it started';
-    return `${finding} It has sent no \`newVersion\`, \`clone\` or \`lease\` since ${start}.`;
-  }
-  const target = order.message.type === 'clone' ? `, for a copy on ${order.message.to}` : '';
-  return `${finding} Its last order is the \`${order.message.type}\` to ${order.to} in #${order.by.n}${target}.`;
-}
+export const missingReplica = (run: Run): string | undefined => stalledRepair(run, secondHalf(run));
 
-export function missingReplica(run: Run): string | undefined {
-  const late = secondHalf(run);
-  const hasOrders = sent(late, 'clone').length > 0;
-  return stalledRepair(run, late) ?? (hasOrders ? undefined : idleMaster(run, late, 'orders no `clone`'));
-}
-
-/** Follows a request from the client to the master and the replicas, as far as it gets. */
+/** Whether the client has stopped trying, tries in the wrong place, or waits for a repair. */
 export function stalledRequest(run: Run): string | undefined {
   const client = run.wait?.nodes[0];
   const own = run.handlersOf(client);
@@ -334,11 +293,10 @@ export function stalledRequest(run: Run): string | undefined {
   const { type, id } = asked.request;
   const late = secondHalf(run, asked.n);
   const answer = received(own, 'appended', 'data').find(({ message, n }) => n > asked.n && message.id === id);
-  if (answer !== undefined && !late.includes(answer))
-    return `${client} gets \`${answer.message.type}\` for this request in #${answer.n}, but outputs no answer.`;
+  if (answer !== undefined && !late.includes(answer)) return undefined;
   const sends = own.filter((it) => it.n >= asked.n && it.sends.length > 0);
   const last = sends.at(-1);
-  if (last === undefined) return `${client} sends nothing for this request.`;
+  if (last === undefined) return undefined;
   if (!late.includes(last))
     return `${client} sends nothing after #${last.n}. A client that gets no answer must try again.`;
   const attempt = sent(sends, type).findLast(({ by }) => late.includes(by));
@@ -353,24 +311,7 @@ export function stalledRequest(run: Run): string | undefined {
       `In #${attempt.by.n}, ${client} still sends its request to ${attempt.to}, ` +
       `which ${isDown ? 'is down' : 'has no lease'}, instead of asking the master again.`
     );
-  const repair = stalledRepair(run, late);
-  if (repair !== undefined) return repair;
-  if (type === 'append' && sent(late, 'lease').length === 0) return idleMaster(run, late, 'grants no lease');
-  if (sent(late, 'lease', 'locations').length === 0 && received(late, 'locate').length > 0)
-    return idleMaster(run, late, 'does not answer `locate`');
-  const unanswered = ignored(late, 'locate', 'locations') ?? ignored(late, 'locations', type);
-  if (type === 'read') return unanswered ?? ignored(late, 'read', 'data');
-  if (unanswered === undefined && attempt && !hasLease)
-    return (
-      `${client} sends its record to ${attempt.to} (#${attempt.by.n}), ` +
-      'but the master grants the lease to another server.'
-    );
-  return (
-    unanswered ??
-    ignored(late, 'append', 'write') ??
-    ignored(late, 'write', 'written') ??
-    ignored(late, 'written', 'appended')
-  );
+  return stalledRepair(run, late);
 }
 
 export function interruptedLease(run: Run): string | undefined {

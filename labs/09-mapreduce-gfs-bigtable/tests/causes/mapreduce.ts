@@ -219,14 +219,11 @@ function firstUnlisted(run: Run, node: NodeId, map: number): Handler | undefined
   )?.by;
 }
 
-/** A result that the coordinator never hears of, or does not act on. */
+/** A result that the coordinator never hears of. */
 function unreportedWork(run: Run, late: Handlers): string | undefined {
-  const { coordinator, workers, reduces } = optionsOf(run);
+  const { workers, reduces } = optionsOf(run);
   const heard = received(run.handlers, 'heartbeat');
   const reports = times(reduces, (index) => heard.find(({ message }) => message.reduces.includes(index))?.n);
-  const last = Math.max(...reports.map((n) => n ?? Infinity));
-  if (last < (late[0]?.n ?? 0))
-    return `By #${last}, ${coordinator} has heard of every reduce task, but it does not output \`finished\`.`;
   const heartbeats = workers.flatMap((node) => sent(currentBoot(run, node), 'heartbeat'));
   for (const node of workers) {
     const early = currentBoot(run, node).filter((it) => !late.includes(it));
@@ -245,7 +242,7 @@ function unreportedWork(run: Run, late: Handlers): string | undefined {
   return undefined;
 }
 
-/** The worker's newest task: it is ignored, or its input never arrives. */
+/** The worker's newest task waits for a map output that its source does not have. */
 function stuckWorker(run: Run, late: Handlers, node: NodeId): string | undefined {
   const own = currentBoot(run, node);
   const orders = received(own, 'assign');
@@ -256,19 +253,8 @@ function stuckWorker(run: Run, late: Handlers, node: NodeId): string | undefined
   if (task.phase === 'map' ? hasOutput(run, node, task.index) : commitOf(run, task.index)) return undefined;
   const running = sent(own, 'heartbeat').at(-1)?.message.running ?? null;
   const fetches = sent(own, 'fetch').filter(({ message }) => task.phase === 'reduce' && message.reduce === task.index);
-  if (fetches.length === 0) {
-    const isBusy = running !== null && !isSame(running, task);
-    return isBusy ? undefined : `${node} is assigned ${nameOf(task)} in #${order.n}, but never starts it.`;
-  }
   const parts = received(own, 'part').filter(({ message }) => message.reduce === task.index);
-  const partFor = (fetch: (typeof fetches)[number]) => parts.find(({ message }) => message.map === fetch.message.map);
-  const unanswered = fetches.filter((it) => partFor(it) === undefined);
-  if (unanswered.length === 0) {
-    const firsts = fetches.map((it) => partFor(it)?.n ?? Infinity);
-    const last = Math.max(...firsts);
-    if (last >= (late[0]?.n ?? 0)) return undefined;
-    return `By #${last}, ${node} has received every part that it asks for, but it never starts ${nameOf(task)}.`;
-  }
+  const unanswered = fetches.filter((it) => !parts.some(({ message }) => message.map === it.message.map));
   const fetch = unanswered.findLast(({ by }) => !late.includes(by));
   if (fetch === undefined) return undefined;
   const {
@@ -276,7 +262,7 @@ function stuckWorker(run: Run, late: Handlers, node: NodeId): string | undefined
     by,
     message: { map },
   } = fetch;
-  if (hasOutput(run, source, map)) return ignoredFetch(run, source, map, by);
+  if (hasOutput(run, source, map)) return undefined;
   const again = sent(late, 'assign').findLast(({ message }) => message.sources[map] === source)?.by;
   const why = whyNoOutput(run, source, map, (again ?? by).n);
   if (again !== undefined)
@@ -295,17 +281,6 @@ function whyNoOutput(run: Run, node: NodeId, map: number, n: number): string {
   return crash === undefined
     ? `${node} has not finished that task by then`
     : `${node} crashed in #${crash}, after it ran that task`;
-}
-
-/** A `fetch` that reaches a worker which has that map output by then, and gets no answer. */
-function ignoredFetch(run: Run, source: NodeId, map: number, by: Handler) {
-  const own = currentBoot(run, source);
-  const since = mapResults(own).find(({ index }) => index === map)?.by.n ?? 0;
-  const arrival = received(own, 'fetch').find((it) => it.message.map === map && run.senderOf(it) === by);
-  if (arrival === undefined || arrival.n < since) return undefined;
-  if (sent(own, 'part').some((it) => it.message.map === map && it.to === by.node && it.by.n >= arrival.n))
-    return undefined;
-  return `${source} has the output of map task ${map}, but sends no \`part\` for the \`fetch\` of #${arrival.n}.`;
 }
 
 /** A heartbeat from a worker that is idle, and is given nothing. */

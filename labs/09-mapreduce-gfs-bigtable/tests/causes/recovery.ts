@@ -1,7 +1,7 @@
 /** What a failing run of parts C and D shows about a recovery that costs too much, or does not end. */
 
 import { outputs, received, sent, showName, showValue } from '#course';
-import { entriesIn, type Handler, manifestsIn, optionsOf, type Run, requestsIn } from './bigtable.ts';
+import { entriesIn, manifestsIn, optionsOf, type Run, requestsIn } from './bigtable.ts';
 import { repetition, secondHalf } from './run.ts';
 
 export function longReplay(run: Run): string | undefined {
@@ -89,7 +89,7 @@ function fileError(run: Run): string | undefined {
   );
 }
 
-/** Follows the locks, and then the request, as far as they get. */
+/** A table that is not what the manifest says, or a lock that nobody gets and keeps. */
 export function stalledTablet(run: Run): string | undefined {
   const error = fileError(run);
   if (error !== undefined) return error;
@@ -129,21 +129,5 @@ export function stalledTablet(run: Run): string | undefined {
       `Chubby grants the lock ${showValue(grant.message.lock)} in #${run.senderOf(grant)?.n} ` +
       `and again in #${run.senderOf(next)?.n}, but no server keeps it alive.`
     );
-  const holders = run.nodes.flatMap(({ node }) => unhelpfulHolder(run, late, node) ?? []);
-  return holders.join(' ') || undefined;
-}
-
-/** A server that does not execute a request, although its lease is extended both before and after it. */
-function unhelpfulHolder(run: Run, late: readonly Handler[], node: string): string | undefined {
-  const extensions = received(late, 'extended').filter((it) => it.node === node);
-  const first = extensions[0];
-  const last = extensions.at(-1);
-  if (!first || !last || first.message.generation !== last.message.generation) return undefined;
-  const asked = requestsIn(run).find(({ by }) => by.node === node && by.n > first.n && by.n < last.n);
-  const answer = outputs(late, 'ok', 'row', 'refused').find(({ value }) => value.id === asked?.id);
-  if (asked === undefined || (answer && answer.value.type !== 'refused')) return undefined;
-  return (
-    `${node} ${answer ? 'refuses' : 'never answers'} the ${asked.type} request of #${asked.by.n}, ` +
-    `while it holds the lock ${showValue(first.message.lock)}.`
-  );
+  return undefined;
 }

@@ -6,11 +6,9 @@ import {
   arrivalsOf,
   departuresOf,
   type Exchange,
-  exchangeOf,
   exchangesIn,
   type Handler,
   holds,
-  howAnswered,
   isGroup,
   isRestart,
   movesOf,
@@ -238,23 +236,6 @@ function forgottenWait(run: Run, { id, shards, answer }: Exchange): string | und
   return `${listed} No group lists it as waiting now.`;
 }
 
-function unansweredClient(run: Run, stuck: Exchange): string | undefined {
-  const { id, shards, asked, answer } = stuck;
-  // If a lock is in the way, the silence may be right.
-  if (answer !== undefined || locksBefore(run, stuck).length > 0) return undefined;
-  const targets = groupsIn(run).filter((group) => ongoing(run, sendsBetween(run, asked.node, group)));
-  const owners = shards.flatMap((shard) => ownersOf(run, shard));
-  const owner = targets.find((group) => owners.includes(group));
-  if (owner !== undefined) return linkWords(run, asked.node, owner, asked.n);
-  const [target] = targets;
-  if (target === undefined) return undefined;
-  return `${linkWords(run, asked.node, target, asked.n)} ${target} serves no shard that ${id} needs.`;
-}
-
-/** If a lock is in the way, it is right to fail. */
-const needlessFailure = (run: Run, stuck: Exchange): string | undefined =>
-  locksBefore(run, stuck).length > 0 ? undefined : howAnswered(run, stuck);
-
 const deadlock = (_run: Run, { obstacles }: Stuck): string | undefined =>
   obstacles?.isDeadlock
     ? 'Each waits while it holds what another needs. One of them has to give way, or never start to wait.'
@@ -264,9 +245,8 @@ export const stuckCauses: readonly LikelyCause[] = [
   causeOf(stuckKinds, deadlock),
   causeOfStuck((run, stuck) => (hasLostClientMessage(run, stuck) ? silentClient(run, stuck) : undefined)),
   causeOfStuck(withGroups((run, { shards }) => firstOf(shards, (shard) => unservedShard(run, shard)))),
-  ...[blockedByOthers, forgottenWait, unansweredClient].map(withGroups).map(causeOfStuck),
+  ...[blockedByOthers, forgottenWait].map(withGroups).map(causeOfStuck),
   causeOfStuck(silentClient),
-  causeOfStuck(needlessFailure),
 ];
 
 export function wrongFirstOwner(run: Run, shard: string): string | undefined {
@@ -275,28 +255,7 @@ export function wrongFirstOwner(run: Run, shard: string): string | undefined {
   return other && `${other.node} lists shard ${shard} from the start, but \`options.owners\` gives it to ${owner}.`;
 }
 
-/** What became of the request, and which move of another shard may have held it up. */
-function needsOthers(run: Run, stuck: Exchange): string | undefined {
-  const what = unansweredClient(run, stuck) ?? needlessFailure(run, stuck);
-  const owners = stuck.shards.flatMap((shard) => ownersOf(run, shard));
-  const move = exchangesIn(run).findLast(({ request, shards: [shard = ''], asked }) => {
-    if (request.type !== 'move' || stuck.shards.includes(shard)) return false;
-    const arrivals = arrivalsOf(run, shard);
-    const ends = [request.to, arrivals.findLast(({ n }) => n < asked.n)?.node];
-    return owners.some((owner) => ends.includes(owner));
-  });
-  if (what === undefined || move === undefined) return what;
-  return `${what} In #${move.asked.n}, shard ${move.shards[0]} was asked to move, but ${stuck.id} does not use it.`;
-}
-
 const misplaced = (run: Run, { shards }: Exchange) =>
   firstOf(shards, (shard) => wrongFirstOwner(run, shard) ?? unfinishedMove(run, shard) ?? unservedShard(run, shard));
 
-export const independenceCauses = [misplaced, blockedByOthers, needsOthers, silentClient]
-  .map(withGroups)
-  .map(causeOfStuck);
-
-export function failedAttempt(run: Run, { id }: { id: string }): string | undefined {
-  const failed = exchangeOf(run, id);
-  return failed && howAnswered(run, failed);
-}
+export const independenceCauses = [misplaced, blockedByOthers, silentClient].map(withGroups).map(causeOfStuck);

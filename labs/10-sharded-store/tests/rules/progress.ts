@@ -16,7 +16,7 @@ import {
   violationKind,
 } from '#course';
 import type { ClientRequest } from '../../messages.ts';
-import { failedAttempt, independenceCauses, stuckCauses } from '../causes/progress.ts';
+import { independenceCauses, stuckCauses } from '../causes/progress.ts';
 import type { StoreTypes } from '../protocol.ts';
 import { ATTEMPTS_MAX, attemptIn, isSuccess, successOf } from '../worlds/requests.ts';
 import { keepsFailing, locksInTheWay, neverAnswers, obstaclesTo, type Statuses } from './waits.ts';
@@ -178,7 +178,7 @@ export const noNeedlessAborts = property<Calls>({
   rule: 'Without faults or moves, a transaction that has its shards to itself commits at the first attempt.',
   source: 'Gray and Lamport 2006, §2, non-triviality',
   lecture: 'locks',
-  cause: [causeOf(abortsNeedlessly, failedAttempt)],
+  cause: [],
   ...calls(({ request, ref }, fact) => {
     if (isSuccess(fact.value)) return undefined;
     const subject = { kind: 'output', path: ['type'], expected: { is: 'committed' } } as const;

@@ -56,9 +56,7 @@ function lateTimer(run: Run, since: Handler, name: string | undefined, limit: nu
   const own = run.handlers.filter((it) => it.node === node && it.boot === boot && it.event.at <= deadline);
   const later = own.filter(({ n }) => n > since.n);
   const timers = timersAfter(own);
-  const fired = later.find(({ timer }) => timer !== undefined && timer === name);
-  if (fired !== undefined)
-    return `The timer \`${name}\` of ${node} does fire, in #${fired.n}. Look at what it does there.`;
+  if (later.some(({ timer }) => timer !== undefined && timer === name)) return undefined;
   if (name === undefined)
     return timers.size > 0 ? undefined : `After #${(own.at(-1) ?? since).n}, ${node} has no timer set.`;
   const timer = timers.get(name);
@@ -130,9 +128,8 @@ export function hastyRequests(run: Run): string | undefined {
 }
 
 export function needlessResignation({ second }: Run): string | undefined {
-  if (second === undefined) return undefined;
+  if (second?.timer === undefined) return undefined;
   const does = `${second.node} gives up its role ${occasionOf(second)}.`;
-  if (second.timer === undefined) return does;
   return timesOut(second)
     ? `${does} A leader has no election timeout, so cancel or ignore that timer.`
     : `${does} If that is the quorum check, see whether it counts every reply, and the leader itself.`;
