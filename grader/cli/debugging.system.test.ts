@@ -362,6 +362,9 @@ test('the examples in "Debugging your protocol" show what it says', async () => 
   expect(examples).toHaveLength(guide.split('```ts').length - 1);
   for (const [, code = '', output] of examples) {
     const program = programOf(solution, { 'client.ts': [['this.waiting.add(request.id);', code]] });
-    expect(textOf(await inGuest(program, { test: 'hello' }))).toContain(output);
+    const report = { ...(await inGuest(program, { test: 'hello' })), program: 'handed in' };
+    expect(renderText(report, { ...plainPage, width: 100, files: Object.fromEntries(program.files) })).toContain(
+      output,
+    );
   }
 });

@@ -438,6 +438,7 @@ describe('a contributor', () => {
 
   test('measures', async () => {
     await run('npm run bench -- step');
+    await run('npm run bench -- lines');
     await run('npm run bench');
   });
 

@@ -228,12 +228,12 @@ describe('disks', () => {
     [
       'a page that does not exist',
       { disk: sure, say: ['get 0 4'] },
-      ['fails validation: disk.get(copy, page) takes a page from 0 to 3.'],
+      ['fails validation: disk.get(copy, page) takes a page from 0 to 3, not 4.'],
     ],
     [
       'a copy that does not exist',
       { disk: sure, say: ['put 2 0 x'] },
-      ['fails validation: disk.put(copy, page) takes copy 0 or 1.'],
+      ['fails validation: disk.put(copy, page) takes copy 0 or 1, not 2.'],
     ],
     [
       'a value that is not JSON',

@@ -11,6 +11,8 @@ export interface SliceCriterion {
   readonly statuses: readonly { readonly event: number; readonly paths: readonly Path[]; readonly distance: number }[];
   /** Handlers that matter as a whole. */
   readonly handlers: readonly { readonly event: number; readonly distance: number }[];
+  /** The event whose handler never ends. */
+  readonly endless?: number;
   /** An effect that was due between two events. `nodes`: where. It may have been for another node to cause it. */
   readonly absent?: {
     readonly kind: EffectKind;

@@ -122,7 +122,8 @@ function headOf(it: Evaluation): string {
     case 'return':
       if (use.isBare) return 'returns';
       // As in `return this.send(…)`, which is only short for two statements.
-      if (it.value === undefined && form.kind === 'call' && isOfThis(it)) return actionOf(it);
+      if (it.value === undefined && form.kind === 'call' && (isOfThis(it) || it.effect !== undefined))
+        return actionOf(it);
       return `returns ${value}`;
     case 'statement':
       return actionOf(it);
@@ -183,10 +184,14 @@ const isBad = (value: unknown): boolean => value === undefined || Number.isNaN(v
 /** The largest parts of an expression that read something. A function of the language, such as `Math.max`, does not. */
 function readsIn(it: Evaluation): Evaluation[] {
   const { form } = it.site;
-  const isGlobal = form.kind === 'call' && form.object !== undefined && /^[A-Z]\w*$/.test(form.object);
+  const isGlobal = form.kind === 'call' && it.returns === undefined && /^[A-Z]\w*$/.test(calleeOf(it, form));
   if (!it.isFinished || !isRead(it) || isGlobal || typeof it.value === 'function') return readsInside(it);
   return it.effect === undefined ? [it] : [];
 }
+
+/** `Math` for `Math.max(…)`, and `Number` for `Number(…)`. Empty for the method of a value. */
+const calleeOf = (it: Evaluation, { object, name = '' }: Access): string =>
+  object ?? (operandOf(it, 'object') === undefined ? name : '');
 
 /** A receiver is worth listing only if it is not what the code takes it for. */
 const readsInside = ({ operands }: Evaluation): Evaluation[] =>
@@ -214,20 +219,22 @@ function nameOf(it: Evaluation): string {
     case 'new': {
       const given = argumentsOf(it);
       const isWhole = given.length === form.count && given.every(({ isFinished }) => isFinished);
-      return `${form.kind === 'new' ? 'new ' : ''}${accessText(it, form)}(${isWhole ? given.map(innerText).join(', ') : '…'})`;
+      const callee = `${form.kind === 'new' ? 'new ' : ''}${accessText(it, form)}${form.isOptionalCall ? '?.' : ''}`;
+      return `${callee}(${isWhole ? given.map(innerText).join(', ') : '…'})`;
     }
     default:
       return it.isFinished ? innerText(it) : '(…)';
   }
 }
 
-function accessText(it: Evaluation, { name, object }: Access): string {
+function accessText(it: Evaluation, { name, object, isOptionalLink }: Access): string {
   const owner = operandOf(it, 'object');
   const key = operandOf(it, 'key');
   const isThis = owner?.site.form.kind === 'this';
   const start = owner === undefined ? object : isThis ? 'this' : nameOf(owner);
-  if (name === undefined) return `${start}[${key?.isFinished ? innerText(key) : '…'}]`;
-  return start === undefined || (isThis && !hasVariable(rootOf(it), name)) ? name : `${start}.${name}`;
+  if (name === undefined) return `${start}${isOptionalLink ? '?.' : ''}[${key?.isFinished ? innerText(key) : '…'}]`;
+  if (start === undefined || (isThis && !hasVariable(rootOf(it), name))) return name;
+  return `${start}${isOptionalLink ? '?.' : '.'}${name}`;
 }
 
 /** Whether a statement declares, assigns or reads a variable of this name, which must not be taken for a field. */

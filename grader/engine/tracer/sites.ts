@@ -23,7 +23,8 @@ export interface Variable {
 
 /**
  * What some code may do, judged by names alone: `send`, `output`, `set-timer`, `cancel-timer`, `store`, `type:vote`
- * (it builds a value of that type), `write:locks` (it changes something of that name) or `call:finish`.
+ * (it builds a value of that type) or `call:finish`. It may also change something, or a part of it: `write:locks` (a
+ * variable), `write:this.locks` (a field of `this`) or `write:.locks` (a field of any other object).
  */
 export type Action = string;
 
@@ -33,6 +34,8 @@ export interface Access {
   readonly name?: string;
   /** How the object is written, if it is not a site: `Math`. */
   readonly object?: string;
+  /** Set if it is written with `?.`. */
+  readonly isOptionalLink?: boolean;
   /** For a call or a `delete`: a `?.` may skip it. */
   readonly isOptional?: boolean;
 }
@@ -54,8 +57,11 @@ export type Form =
     }
   | { readonly kind: 'variable'; readonly variable: Variable }
   | ({ readonly kind: 'member' | 'delete' } & Access)
-  /** `count`: how many arguments it has in the source. A function or a spread among them is not an `argument`. */
-  | ({ readonly kind: 'call' | 'new'; readonly count: number } & Access)
+  /**
+   * `count`: how many arguments it has in the source. A function or a spread among them is not an `argument`.
+   * `isOptionalCall`: it is written with `?.(`.
+   */
+  | ({ readonly kind: 'call' | 'new'; readonly count: number; readonly isOptionalCall?: boolean } & Access)
   | ({ readonly kind: 'assign-member' } & Assignment & Access)
   /** `hasMembers`: its pattern also assigns to members, which are not followed. */
   | ({

@@ -1,9 +1,11 @@
 /** Finds the branches and `return` statements of a run that skipped code which may do something in particular. */
+import type { NodeId } from '#contract';
 import type { EffectKind } from '../trace/violation-data.ts';
 import type { SliceCriterion } from './criterion.ts';
 import type { DependenceGraph } from './dependence-graph.ts';
-import { type Evaluation, isObject } from './evaluation.ts';
+import { type Evaluation, isObject, operandOf } from './evaluation.ts';
 import type { Action } from './sites.ts';
+import { isInstance } from './snapshot.ts';
 
 export interface Skip {
   readonly branch: Evaluation;
@@ -25,18 +27,18 @@ const effectActions: Readonly<Record<EffectKind, readonly [action: Action, words
 const further = { otherType: 2, otherKind: 3, otherNode: 1.5, later: 0.5, return: 1 };
 
 export class SkippedCode {
-  /** By the name of a function: what the functions of that name may do themselves. */
+  /** By the name of a function: what the functions of that name may do themselves, as their callers see it. */
   private readonly functions = new Map<string, Action[]>();
   private readonly closures = new Map<readonly Action[], ReadonlySet<Action>>();
   /** In the order of the run. */
   private readonly branches: readonly Evaluation[];
-  /** By node and name: the branches that skipped a write to something of that name. */
-  private readonly byWrite = new Map<string, readonly Evaluation[]>();
+  /** Caches `branchesThatSkip`. */
+  private readonly byActions = new Map<string, readonly Evaluation[]>();
 
   constructor({ sites, statements }: DependenceGraph) {
     for (const { form } of sites)
       if (form.kind === 'function')
-        this.functions.set(form.name, [...(this.functions.get(form.name) ?? []), ...form.actions]);
+        this.functions.set(form.name, [...(this.functions.get(form.name) ?? []), ...form.actions.filter(isVisible)]);
     this.branches = [...statements.values()].flatMap((all) =>
       all.filter((it) => !it.frame.handler.isStatus && this.skipsSomething(it)),
     );
@@ -79,26 +81,30 @@ export class SkippedCode {
     const name = form.kind === 'variable' ? form.variable.name : form.kind === 'member' ? form.name : undefined;
     if (name === undefined || (form.kind === 'variable' && !isObject(read.value) && read.source === undefined))
       return [];
-    const { node, event } = read.frame.handler;
-    const key = `${node} ${name}`;
-    const all =
-      this.byWrite.get(key) ??
-      this.branches.filter(
-        (it) => it.frame.handler.node === node && this.closureOf(skippedBy(it)).has(`write:${name}`),
-      );
-    this.byWrite.set(key, all);
     // An object has many parts, and a write to one does not make up for a write that was skipped.
     const since = read.source?.order ?? -1;
     const latest = new Map<Evaluation['site'], Evaluation>();
-    for (const it of all) {
+    for (const it of this.branchesThatSkip(read.frame.handler.node, writesTo(read, name))) {
       if (it.order > read.order) break;
-      const isInScope = form.kind === 'member' || it.frame.handler.event === event;
+      // Another call has its own variables.
+      const isInScope = form.kind === 'member' || it.frame === read.frame;
       if (it.order > since && isInScope) latest.set(it.site, it);
     }
     return [...latest.values()].map((branch) => ({
       branch,
       words: name === 'storage' ? 'write to the storage' : `change ${name}`,
     }));
+  }
+
+  private branchesThatSkip(node: NodeId, actions: readonly Action[]): readonly Evaluation[] {
+    const key = [node, ...actions].join(' ');
+    const branches =
+      this.byActions.get(key) ??
+      this.branches.filter(
+        (it) => it.frame.handler.node === node && actions.some((action) => this.closureOf(skippedBy(it)).has(action)),
+      );
+    this.byActions.set(key, branches);
+    return branches;
   }
 
   /** These actions, and those of the functions that they call. */
@@ -113,6 +119,15 @@ export class SkippedCode {
     this.closures.set(actions, all);
     return all;
   }
+}
+
+/** A caller cannot see the variables of the function that it calls. */
+const isVisible = (action: Action): boolean => !action.startsWith('write:') || action.includes('.');
+
+/** The actions that may change what a variable or a member expression reads. Plain data is never `this`. */
+function writesTo(read: Evaluation, name: string): Action[] {
+  if (read.site.form.kind === 'variable') return [`write:${name}`];
+  return isInstance(operandOf(read, 'object')?.value) ? [`write:this.${name}`, `write:.${name}`] : [`write:.${name}`];
 }
 
 const nothing: readonly Action[] = [];

@@ -62,12 +62,8 @@ test('every value that a line is said to have is the one that JavaScript gives i
   let checked = 0;
   for (const { line, text } of lines) {
     const source = `${VARIABLES} const v${line - 4} = ${expressions[line - 4]};`;
-    // A name is written with a plain dot, whether or not the source has `?.`.
-    const valueOfName = (name: string) =>
-      new Function(
-        `${source} return ${name.replace(/(?<=[\w\])])\.(?=[a-z])/g, '?.').replace(/(?<=[\w\])])\[/g, '?.[')};`,
-      )();
-    const pairs = text.matchAll(/(?:^|\(|, )([\w.[\]"]+(?:\([^()…]*\))?) = ("\w*"|[\w.]+)(?=[,) ]|$)/g);
+    const valueOfName = (name: string) => new Function(`${source} return ${name};`)();
+    const pairs = text.matchAll(/(?:^|\(|, )([\w?.[\]"]+(?:\([^()…]*\))?) = ("\w*"|[\w.]+)(?=[,) ]|$)/g);
     for (const [, name = '', value] of pairs) {
       const actual = valueOfName(name);
       expect([text, name, typeof actual === 'string' ? `"${actual}"` : String(actual)]).toEqual([text, name, value]);
@@ -125,6 +121,8 @@ test.each([
   ['const a = [1, 2];\nconst big = a.filter((it) => it > 1);\nreturn big;', 'big = [2]'],
   ['const n = 1;\nif (n > 0) return n;', 'true (n = 1)'],
   ['const a = [7];\nfor (const i in a) return i;', 'loops over the keys of [7]'],
+  ['const o = {};\nreturn 1 + o.a?.b.c;', 'returns NaN (o.a?.b.c = undefined)'],
+  ['const k = "7";\nreturn Number(k) + 1;', 'returns 8 (k = "7")'],
   ['const u = undefined;\nu?.push(1);', 'does nothing (u = undefined)'],
   ['let i = 0;\ndo { i++; } while (i < 1);', expect.not.stringContaining('at once')],
   ['const n = 3;\nif (n > 1) { if (n > 5) return 1; }', expect.not.stringContaining('so it')],
@@ -141,6 +139,28 @@ test('a branch is said to skip only what it does skip', async () => {
     if (t > 50) found.push(t);
     return found;`);
   expect(slice.filter(({ text }) => text.includes('skips')).map(({ line }) => line)).toEqual([7]);
+});
+
+test('a skipped write to something else of the same name does not count', async () => {
+  const { slice } = await sliceOfMain(
+    'return new A().run({ found: [1] });',
+    `class A { found = [];
+    run(options) { const list = [], t = 1;
+      if (t > 5) this.other();
+      if (t > 6) this.found.push(t);
+      if (t > 7) list.push(t);
+      return [list, options.found]; }
+    other() { const list = []; list.push(1); } }`,
+  );
+  expect(slice.filter(({ text }) => text.includes('skips')).map(({ line }) => line)).toEqual([8]);
+});
+
+test('only the first line of a `return` is said to return', async () => {
+  const { textAt } = await sliceOfMain(
+    'const found = [];\nreturn [fill(found, 1), found];',
+    'function fill(found, n) {\nconst list = found;\nif (n > 0) return {\nterm: n,\n};\nfound.push(n);\n}',
+  );
+  expect(textAt(8)).toBe('term: 1');
 });
 
 test('a field keeps its `this` beside a variable of the same name', async () => {
@@ -172,7 +192,9 @@ test('describing a value runs none of the program', async () => {
   expect(textAt(5)).toMatch(/^returns 0/);
 });
 
-test('an endless loop is followed only for a while', async () => {
-  const { textAt } = await sliceOfMain('let n = 0;\nwhile (n >= 0) {\nn += 1;\n}');
+test('an endless loop comes first, and is followed only for a while', async () => {
+  const { slice, textAt } = await sliceOfMain('let n = 0;\nwhile (n >= 0) {\nn += 1;\n}');
+  const [, n, times] = /^the loop goes on \(n = (\d+)\), and this line has run (\d+) times/.exec(slice[0]!.text)!;
+  expect(Number(times)).toBe(Number(n) + 1);
   expect(Number(/n = (\d+)/.exec(textAt(4) ?? '')?.[1])).toBeLessThan(20_000);
 });

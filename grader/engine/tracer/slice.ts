@@ -10,7 +10,16 @@ import { badValuesIn, originsOf } from './bad-values.ts';
 import type { SliceCriterion } from './criterion.ts';
 import type { DependenceGraph, Made } from './dependence-graph.ts';
 import { describeAlias, describeFailure, describeLine } from './describe-evaluation.ts';
-import { type Evaluation, evaluationsIn, isObject, lineOf, type Origin, operandOf, rootOf } from './evaluation.ts';
+import {
+  type Evaluation,
+  evaluationsIn,
+  isObject,
+  isSameLine,
+  lineOf,
+  type Origin,
+  operandOf,
+  rootOf,
+} from './evaluation.ts';
 import { SkippedCode } from './skipped-code.ts';
 
 /** The lengths of the edges, which `npm run bench -- lines` measures. */
@@ -48,6 +57,8 @@ const penalties = { copy: 1.5, dispatch: 3, status: 1.5, call: 1, initial: 1, co
 /** The distance of a NaN or a misused `undefined` that the search does not reach, and what its origin gains. */
 const UNRELATED_BAD = 5;
 const ORIGIN_BONUS = 2.5;
+/** How often a statement must have run in one handler to count as part of a loop that never ends. */
+const ENDLESS_MIN = 100;
 const DISTANCE_MAX = 12;
 const LINES_MAX = 120;
 /** How many evaluations the search may visit. */
@@ -84,6 +95,8 @@ class Search {
   private readonly failing = new Set<Evaluation>();
   /** The values that are known to be wrong. For these, any `undefined` is suspect. */
   private readonly wrong: Evaluation[] = [];
+  /** For the last recorded test of a loop that never ends: how often it was tested. */
+  private readonly passes = new Map<Evaluation, number>();
   private thrown: Evaluation | undefined;
 
   constructor(graph: DependenceGraph) {
@@ -91,7 +104,7 @@ class Search {
     this.skipped = new SkippedCode(graph);
   }
 
-  start({ effects, statuses, handlers, absent }: SliceCriterion, thrown: Evaluation | undefined): void {
+  start({ effects, statuses, handlers, endless, absent }: SliceCriterion, thrown: Evaluation | undefined): void {
     const { graph } = this;
     this.thrown = thrown;
     if (thrown !== undefined) {
@@ -110,6 +123,7 @@ class Search {
       if (made !== undefined) this.startInValue(made, paths, distance, false);
     }
     for (const { event, distance } of handlers) this.startInHandler(event, distance);
+    if (endless !== undefined) this.startInLoop(endless);
     if (absent === undefined) return;
     for (const { branch, distance, words } of this.skipped.effects(absent)) {
       if (words !== undefined && !this.skips.has(branch)) this.skips.set(branch, words);
@@ -153,8 +167,11 @@ class Search {
   private textOf(it: Evaluation): string {
     if (this.graph.isUndone(it)) return 'the node crashes before it gets here';
     if (it === this.thrown) return describeFailure(it);
-    const skips = this.skips.get(rootOf(it));
     const root = rootOf(it);
+    const passes = this.passes.get(it);
+    if (passes !== undefined) return `${describeLine(it)}, and this line has run ${passes} times so far`;
+    // A statement may take several lines, and only the first has its result.
+    const skips = isSameLine(root.site, it.site) ? this.skips.get(root) : undefined;
     const hasLooped = root.site.use.kind === 'condition' && root.site.use.isLoop && !root.isEmpty;
     if (skips !== undefined)
       return `${describeLine(root)}, ${hasLooped ? 'so no further iteration can' : 'and skips code that may'} ${skips}`;
@@ -202,6 +219,20 @@ class Search {
       const acts = isResult || it.isWrite || it.effect !== undefined;
       const decides = this.skipped.skipsSomething(it);
       this.push(it, distance + (acts ? inHandler.action : decides ? inHandler.branch : inHandler.other));
+    }
+  }
+
+  /** The statements that a handler without an end keeps repeating, each as it last ran. */
+  private startInLoop(event: number): void {
+    const bySite = new Map<Evaluation['site'], { last: Evaluation; count: number }>();
+    for (const it of this.graph.statements.get(event) ?? [])
+      if (it.isFinished) bySite.set(it.site, { last: it, count: (bySite.get(it.site)?.count ?? 0) + 1 });
+    for (const [{ use }, { last, count }] of bySite) {
+      if (count < ENDLESS_MIN) continue;
+      const goesOn = use.kind === 'condition' && use.isLoop && Boolean(last.value);
+      if (goesOn) this.passes.set(last, count);
+      if (goesOn) this.failing.add(last);
+      this.push(last, goesOn ? 0 : inHandler.action);
     }
   }
 

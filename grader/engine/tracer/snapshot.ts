@@ -221,6 +221,10 @@ function builtIn<T extends object, K extends keyof T>(type: { prototype: T }, ke
   }
 }
 
+/** Whether a value is an instance of a class, rather than plain data. */
+export const isInstance = (value: unknown): boolean =>
+  typeof value === 'object' && value !== null && !['Object', 'Array'].includes(classOf(value));
+
 function classOf(value: object): string {
   const prototype: object | null = Object.getPrototypeOf(value);
   if (prototype === null || prototype === Object.prototype) return 'Object';

@@ -46,8 +46,8 @@ function ownActionsOf(node: AnyNode): Action[] {
       return keyName(node) === 'type' && node.value.type === 'Literal' ? [`type:${node.value.value}`] : [];
     case 'CallExpression': {
       const receivers = namesIn(node.callee);
-      const name = receivers.pop() ?? '';
-      const effect = mutators.has(name) && receivers.includes('storage') ? 'store' : effects.get(name);
+      const name = lastNameOf(receivers.pop() ?? '');
+      const effect = mutators.has(name) && receivers.map(lastNameOf).includes('storage') ? 'store' : effects.get(name);
       const changes = mutators.has(name) || effect === 'store';
       return [`call:${name}`, ...(effect ? [effect] : []), ...(changes ? writes(receivers) : [])];
     }
@@ -56,7 +56,9 @@ function ownActionsOf(node: AnyNode): Action[] {
   }
 }
 
-/** `this.votes.get(term).add` → votes, get, add. */
+const lastNameOf = (name: string): string => name.slice(name.indexOf('.') + 1);
+
+/** `this.votes.get(term).add` → `this.votes`, `.get`, `.add`. */
 function namesIn(given: AnyNode): string[] {
   const node = unparenthesised(given);
   if (node.type === 'Identifier') return [node.name];
@@ -64,7 +66,8 @@ function namesIn(given: AnyNode): string[] {
   if (node.type === 'CallExpression') return namesIn(node.callee);
   if (node.type !== 'MemberExpression') return [];
   const name = keyName(node);
-  return [...namesIn(node.object), ...(name === undefined ? [] : [name])];
+  const owner = node.object.type === 'ThisExpression' ? 'this' : '';
+  return [...namesIn(node.object), ...(name === undefined ? [] : [`${owner}.${name}`])];
 }
 
 /** Whether the statement may skip those that follow it. */

@@ -249,6 +249,7 @@ class SiteFinder {
         return {
           kind: node.type === 'NewExpression' ? 'new' : 'call',
           count: node.arguments.length,
+          ...(node.type === 'CallExpression' && node.optional && { isOptionalCall: true }),
           ...optionalOf(node),
           ...this.accessOf(node.callee),
         };
@@ -274,7 +275,11 @@ class SiteFinder {
     const node = withoutChain(given);
     if (node.type !== 'MemberExpression') return { name: this.codeOf(node) };
     const name = node.computed ? undefined : keyName(node);
-    return { ...(name !== undefined && { name }), ...(!this.hasSite(node) && { object: this.codeOf(node.object) }) };
+    return {
+      ...(name !== undefined && { name }),
+      ...(!this.hasSite(node) && { object: this.codeOf(node.object) }),
+      ...(node.optional && { isOptionalLink: true }),
+    };
   }
 
   /** Whether the object of this member expression is a site. */
@@ -289,9 +294,10 @@ class SiteFinder {
     if (node.type === 'Identifier') return writtenName(this.source, node);
     if (node.type === 'ThisExpression') return 'this';
     if (node.type === 'Super') return 'super';
-    if (node.type === 'CallExpression') return `${this.codeOf(node.callee)}(…)`;
+    if (node.type === 'CallExpression') return `${this.codeOf(node.callee)}${node.optional ? '?.' : ''}(…)`;
     if (node.type !== 'MemberExpression') return '(…)';
-    return this.codeOf(node.object) + (node.computed ? '[…]' : `.${keyName(node)}`);
+    const dot = node.optional ? '?.' : node.computed ? '' : '.';
+    return `${this.codeOf(node.object)}${dot}${node.computed ? '[…]' : keyName(node)}`;
   }
 
   private operands(node: AnyNode, context: Context): void {

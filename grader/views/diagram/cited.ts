@@ -26,7 +26,7 @@ export function citedIn(run: CitingRun): number[] {
 }
 
 /** The slice often leads to an event that no rule cites, in which the wrong value arose. */
-const SLICE_LINES = 3;
+const SLICE_LINES = 8;
 
 const nearestInSlice = (events: CitingRun['events']): number[] =>
   events

@@ -55,7 +55,9 @@ function decidingWords({ events, violation, facts, wait }: Counterexample): stri
   const happens = citedEvents(wait?.instead ?? '').includes(event.n)
     ? []
     : [`#${event.n}: ${describeFact(event, effectOf(ref))}.`];
-  if (subject === undefined || subject.path.length === 0) return happens[0];
+  // The event's words have the type of an effect.
+  const isSaid = subject?.kind !== 'status' && happens.length > 0 && subject?.path.join('.') === 'type';
+  if (subject === undefined || subject.path.length === 0 || isSaid) return happens[0];
   const field = asCode(pathText(subject.path));
   const owner = subject.kind === 'status' ? `Afterwards, the status of ${name(subject.node)}` : 'It';
   const has = subject.value === undefined ? `no ${field}` : `${field} = ${short(subject.value, VALUE_MAX)}`;
@@ -71,8 +73,11 @@ const pathText = (path: Path): string =>
 
 function callerWords(place: Place | undefined): string {
   if (place?.callers === undefined) return '';
-  const texts = place.callers.map((it) => (it.file === place.file ? String(it.line) : placeText(it, '')));
-  return ` Line ${place.line} was reached through ${texts.length === 1 ? 'line' : 'lines'} ${listOf(texts)}.`;
+  const { callers, file, line } = place;
+  if (callers.some((it) => it.file !== file))
+    return ` ${placeText(place, '')} was reached through ${listOf(callers.map((it) => placeText(it, '')))}.`;
+  const lines = listOf(callers.map((it) => String(it.line)));
+  return ` Line ${line} was reached through ${callers.length === 1 ? 'line' : 'lines'} ${lines}.`;
 }
 
 /**

@@ -101,7 +101,7 @@ export function whereToLook(
     .sort((a, b) => a.score - b.score || (b.event ?? 0) - (a.event ?? 0))
     .slice(0, LINES_MAX)
     .map(({ score, ...it }) => ({ ...it, source: sourceOf(it) }));
-  const idle = functions.filter((it) => !uncalled.includes(it)).map(({ name }) => shortName(name));
+  const idle = functions.filter((it) => !uncalled.includes(it)).map(({ name }) => name);
   // Since the start of a lab, most functions are new, and a short run needs few of them.
   return { lines, baseline, isRegression, idle: baseline?.passed === undefined ? [] : idle };
 }

@@ -16,7 +16,9 @@ export function criterionOf(run: Counterexample): SliceCriterion {
   const { subject, absent } = violation ?? {};
   const all = run.events.filter((it) => it.kind === 'handler');
   const handlerAt = (event: number) => all.find(({ n }) => n === event);
+  const isEndless = focus !== undefined && handlerAt(focus)?.nodeError?.kind === 'overrun';
   const criterion = {
+    ...(isEndless && { endless: focus }),
     effects: [] as SliceCriterion['effects'][number][],
     statuses: [] as SliceCriterion['statuses'][number][],
     handlers: [] as SliceCriterion['handlers'][number][],
@@ -63,7 +65,6 @@ export function criterionOf(run: Counterexample): SliceCriterion {
   for (const ref of new Set(cited))
     if (!isKnown(ref)) startAt(ref, effectOf(ref) === 0 ? distances.handler : base + distances.effect);
   // An exception is followed from its own line. A loop that never ends has exceeded the budget for that.
-  const isEndless = handlerAt(focus ?? -1)?.nodeError?.kind === 'overrun';
   if (focus !== undefined && (run.where === null || isEndless))
     criterion.handlers.push({ event: focus, distance: distances.handler });
   for (const event of citedEvents(cause ?? '')) criterion.handlers.push({ event, distance: distances.cited });

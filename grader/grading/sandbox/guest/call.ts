@@ -35,8 +35,10 @@ function callWithSlice(start: StartBoot, program: BuiltProgram, command: CallCom
   const error = answer.kind === 'node-error' ? answer.nodeError : undefined;
   const thrown = error?.at && graph.failedAt(error.at, 0);
   // The lines that were recorded say nothing about the end of a longer call, unless it never ends.
-  if (!graph.isComplete(0) && error?.kind !== 'overrun') return answer;
-  const criterion = { effects: [], statuses: [], handlers: thrown === undefined ? [{ event: 0, distance: 0 }] : [] };
+  const isEndless = error?.kind === 'overrun';
+  if (!graph.isComplete(0) && !isEndless) return answer;
+  const handlers = thrown === undefined && !isEndless ? [{ event: 0, distance: 0 }] : [];
+  const criterion = { effects: [], statuses: [], handlers, ...(isEndless && { endless: 0 }) };
   return { ...answer, slice: sliceOf(graph, criterion, thrown).map(([, line]) => line) };
 }
 
