@@ -7,15 +7,19 @@ import { courseRoot } from '../../grading/loader/root.ts';
 import { withWarnings } from '../../views/reports/diagnostics.ts';
 import { renderText } from '../../views/reports/text.ts';
 
+/** A terminal of 100×32, without the rows that `watch` takes for its board and its keys. */
+const SCREEN = { width: 100, rows: 28 };
+
 /** `place`: the file and line of the first edit. */
 async function gradeWith(lab: string, file: string, edits: [string, string][], asked: Asked = { part: 'A' }) {
   const { programOf, reportOf } = gradingOf(lab);
   const program = programOf({ kind: 'solution' }, { [file]: edits });
   const { typeErrors, warnings } = await diagnose(lab, program, courseRoot, new AbortController().signal);
   const report = withWarnings(await reportOf({ program, quick: true, failFast: true, ...asked }), warnings);
-  const text = renderText(report, { width: 80, color: false, unicode: true, typeErrors });
+  const files = Object.fromEntries(program.files);
+  const text = renderText(report, { width: SCREEN.width, color: false, unicode: true, typeErrors, files });
   const line = program.files.get(file)!.split(edits[0]![1])[0]!.split('\n').length;
-  const screen = text.split('\n').slice(0, 24).join(' ').replace(/ +/g, ' ');
+  const screen = text.split('\n').slice(0, SCREEN.rows).join(' ').replace(/ +/g, ' ');
   return { first: report.failures[0]!, typeErrors, screen, text, place: `solutions/${lab}/${file}:${line}:` };
 }
 
