@@ -86,7 +86,8 @@ test("the groups' introductions name functions that are in the files they link t
       ),
     );
   const missing = rows.filter(
-    ({ file, name }) => !new RegExp(`(function\\*?|class|const|private|\n ) ${name}\\b`).test(read(file)),
+    ({ file, name }) =>
+      !new RegExp(`(function\\*?|class|const|private) ${name}\\b|^  ${name}\\(.*\\{$`, 'm').test(read(file)),
   );
   expect(missing).toEqual([]);
   expect(rows.length).toBeGreaterThan(5);

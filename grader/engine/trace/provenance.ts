@@ -12,6 +12,9 @@ export interface Place extends SourceLine {
   readonly callers?: readonly SourceLine[];
 }
 
+/** How many lines of the program a failure is shown with. */
+export const SHOWN_LINES_MAX = 8;
+
 /** One execution of a line on which a failure depends: a member of its dynamic slice (Korel and Laski, 1988). */
 export interface SliceLine extends SourceLine {
   /** What happened there, such as `next = NaN`. */

@@ -3,8 +3,8 @@ import type { NodeId } from '#contract';
 import type { EffectKind } from '../trace/violation-data.ts';
 import type { SliceCriterion } from './criterion.ts';
 import type { DependenceGraph } from './dependence-graph.ts';
-import { type Evaluation, isObject, operandOf } from './evaluation.ts';
-import type { Action } from './sites.ts';
+import { type Evaluation, type Frame, isObject, operandOf } from './evaluation.ts';
+import { type Action, OUTSIDE, type Site, type Variable } from './sites.ts';
 import { isInstance } from './snapshot.ts';
 
 export interface Skip {
@@ -27,6 +27,7 @@ const effectActions: Readonly<Record<EffectKind, readonly [action: Action, words
 const further = { otherType: 2, otherKind: 3, otherNode: 1.5, later: 0.5, return: 1 };
 
 export class SkippedCode {
+  private readonly sites: readonly Site[];
   /** By the name of a function: what the functions of that name may do themselves, as their callers see it. */
   private readonly functions = new Map<string, Action[]>();
   private readonly closures = new Map<readonly Action[], ReadonlySet<Action>>();
@@ -36,6 +37,7 @@ export class SkippedCode {
   private readonly byActions = new Map<string, readonly Evaluation[]>();
 
   constructor({ sites, statements }: DependenceGraph) {
+    this.sites = sites;
     for (const { form } of sites)
       if (form.kind === 'function')
         this.functions.set(form.name, [...(this.functions.get(form.name) ?? []), ...form.actions.filter(isVisible)]);
@@ -86,14 +88,22 @@ export class SkippedCode {
     const latest = new Map<Evaluation['site'], Evaluation>();
     for (const it of this.branchesThatSkip(read.frame.handler.node, writesTo(read, name))) {
       if (it.order > read.order) break;
-      // Another call has its own variables.
-      const isInScope = form.kind === 'member' || it.frame === read.frame;
+      const isInScope = form.kind !== 'variable' || this.seesSame(form.variable, it.frame, read.frame);
       if (it.order > since && isInScope) latest.set(it.site, it);
     }
     return [...latest.values()].map((branch) => ({
       branch,
       words: name === 'storage' ? 'write to the storage' : `change ${name}`,
     }));
+  }
+
+  /** Whether code in both calls sees the same variable. Each call has its own, but shares them with its callbacks. */
+  private seesSame({ owner }: Variable, a: Frame, b: Frame): boolean {
+    const declaring = (frame: Frame | undefined): Frame | undefined => {
+      if (frame === undefined || frame.fn === owner) return frame;
+      return this.sites[frame.fn]?.owner === OUTSIDE ? undefined : declaring(frame.call?.frame);
+    };
+    return declaring(a) !== undefined && declaring(a) === declaring(b);
   }
 
   private branchesThatSkip(node: NodeId, actions: readonly Action[]): readonly Evaluation[] {
@@ -124,10 +134,16 @@ export class SkippedCode {
 /** A caller cannot see the variables of the function that it calls. */
 const isVisible = (action: Action): boolean => !action.startsWith('write:') || action.includes('.');
 
-/** The actions that may change what a variable or a member expression reads. Plain data is never `this`. */
+/**
+ * The actions that may change what a variable or a member expression reads. Code that did not run has no objects, so
+ * fields are matched by name, except that a write to `this` is taken not to change plain data that is read elsewhere.
+ */
 function writesTo(read: Evaluation, name: string): Action[] {
   if (read.site.form.kind === 'variable') return [`write:${name}`];
-  return isInstance(operandOf(read, 'object')?.value) ? [`write:this.${name}`, `write:.${name}`] : [`write:.${name}`];
+  const object = operandOf(read, 'object');
+  return object?.site.form.kind === 'this' || isInstance(object?.value)
+    ? [`write:this.${name}`, `write:.${name}`]
+    : [`write:.${name}`];
 }
 
 const nothing: readonly Action[] = [];

@@ -155,6 +155,13 @@ test('a skipped write to something else of the same name does not count', async 
   expect(slice.filter(({ text }) => text.includes('skips')).map(({ line }) => line)).toEqual([8]);
 });
 
+test('a callback shares the variables of the function around it', async () => {
+  const { textAt } = await sliceOfMain(
+    'const out = [];\n[1].forEach((x) => {\nif (x > 5) out.push(x);\n});\nreturn out;',
+  );
+  expect(textAt(4)).toBe('false (x = 1), and skips code that may change out');
+});
+
 test('only the first line of a `return` is said to return', async () => {
   const { textAt } = await sliceOfMain(
     'const found = [];\nreturn [fill(found, 1), found];',
@@ -194,7 +201,24 @@ test('describing a value runs none of the program', async () => {
 
 test('an endless loop comes first, and is followed only for a while', async () => {
   const { slice, textAt } = await sliceOfMain('let n = 0;\nwhile (n >= 0) {\nn += 1;\n}');
-  const [, n, times] = /^the loop goes on \(n = (\d+)\), and this line has run (\d+) times/.exec(slice[0]!.text)!;
+  const [, n, times] = /^the loop goes on \(n = (\d+)\), and its condition is true at least (\d+) times/.exec(
+    slice[0]!.text,
+  )!;
   expect(Number(times)).toBe(Number(n) + 1);
   expect(Number(/n = (\d+)/.exec(textAt(4) ?? '')?.[1])).toBeLessThan(20_000);
+});
+
+test('a loop that ends is not taken for the one that does not', async () => {
+  const loops = await sliceOfMain(`let n = 0;
+    for (let i = 0; i < 200; i++) { if (i === 150) break; }
+    while (n >= 0) {
+      for (let i = 0; i < 200; i++) n++;
+    }`);
+  expect(loops.slice.filter(({ role }) => role === 'failure')).toMatchObject([{ line: 4 }]);
+  const recursion = await sliceOfMain(
+    'return f(1);',
+    'function f(n) {\nfor (let i = 0; i < 3; i++) n++;\nreturn f(n);\n}',
+  );
+  expect(recursion.slice.filter(({ text }) => text.includes('times'))).toEqual([]);
+  expect(recursion.textAt(6)).toMatch(/^calls f\(\d+\)/);
 });

@@ -49,7 +49,7 @@ const lengths = {
 };
 
 /** From a handler to its statements. */
-const inHandler = { action: 0.5, branch: 0.5, other: 2 };
+const inHandler = { repeated: 0.25, action: 0.5, branch: 0.5, other: 2 };
 
 /** What is added to the distance of a line that seldom explains anything. The search passes through it for free. */
 const penalties = { copy: 1.5, dispatch: 3, status: 1.5, call: 1, initial: 1, constant: 1.5, sameStatement: 2 };
@@ -57,8 +57,6 @@ const penalties = { copy: 1.5, dispatch: 3, status: 1.5, call: 1, initial: 1, co
 /** The distance of a NaN or a misused `undefined` that the search does not reach, and what its origin gains. */
 const UNRELATED_BAD = 5;
 const ORIGIN_BONUS = 2.5;
-/** How often a statement must have run in one handler to count as part of a loop that never ends. */
-const ENDLESS_MIN = 100;
 const DISTANCE_MAX = 12;
 const LINES_MAX = 120;
 /** How many evaluations the search may visit. */
@@ -95,7 +93,7 @@ class Search {
   private readonly failing = new Set<Evaluation>();
   /** The values that are known to be wrong. For these, any `undefined` is suspect. */
   private readonly wrong: Evaluation[] = [];
-  /** For the last recorded test of a loop that never ends: how often it was tested. */
+  /** The last recorded condition of an endless loop, and how often it was evaluated. */
   private readonly passes = new Map<Evaluation, number>();
   private thrown: Evaluation | undefined;
 
@@ -169,7 +167,7 @@ class Search {
     if (it === this.thrown) return describeFailure(it);
     const root = rootOf(it);
     const passes = this.passes.get(it);
-    if (passes !== undefined) return `${describeLine(it)}, and this line has run ${passes} times so far`;
+    if (passes !== undefined) return `${describeLine(it)}, and its condition is true at least ${passes} times`;
     // A statement may take several lines, and only the first has its result.
     const skips = isSameLine(root.site, it.site) ? this.skips.get(root) : undefined;
     const hasLooped = root.site.use.kind === 'condition' && root.site.use.isLoop && !root.isEmpty;
@@ -222,17 +220,26 @@ class Search {
     }
   }
 
-  /** The statements that a handler without an end keeps repeating, each as it last ran. */
+  /** The statements that a handler that never ends was still repeating in the second half of what was recorded. */
   private startInLoop(event: number): void {
-    const bySite = new Map<Evaluation['site'], { last: Evaluation; count: number }>();
-    for (const it of this.graph.statements.get(event) ?? [])
-      if (it.isFinished) bySite.set(it.site, { last: it, count: (bySite.get(it.site)?.count ?? 0) + 1 });
-    for (const [{ use }, { last, count }] of bySite) {
-      if (count < ENDLESS_MIN) continue;
-      const goesOn = use.kind === 'condition' && use.isLoop && Boolean(last.value);
-      if (goesOn) this.passes.set(last, count);
-      if (goesOn) this.failing.add(last);
-      this.push(last, goesOn ? 0 : inHandler.action);
+    const all = this.graph.statements.get(event) ?? [];
+    const bySite = new Map<Evaluation['site'], Evaluation[]>();
+    for (const it of all) {
+      if (!bySite.has(it.site)) bySite.set(it.site, []);
+      bySite.get(it.site)?.push(it);
+    }
+    const halfway = all[Math.floor(all.length / 2)]?.order ?? 0;
+    for (const [{ use }, evaluations] of bySite) {
+      const finished = evaluations.filter(({ isFinished }) => isFinished);
+      // A recursive call never finishes.
+      const last = finished.at(-1) ?? evaluations.at(-2);
+      if (last === undefined || last.order < halfway || evaluations.length === 1) continue;
+      const isEndless = use.kind === 'condition' && use.isLoop && last.isFinished && finished.every((it) => it.value);
+      if (isEndless) {
+        this.passes.set(last, finished.length);
+        this.failing.add(last);
+      }
+      this.push(last, isEndless ? 0 : inHandler.repeated);
     }
   }
 

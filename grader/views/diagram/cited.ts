@@ -2,6 +2,7 @@
 import { citedEvents } from '../../engine/trace/describe.ts';
 import { eventOf } from '../../engine/trace/events.ts';
 import { ineffectiveDeliveries } from '../../engine/trace/ineffective.ts';
+import { SHOWN_LINES_MAX } from '../../engine/trace/provenance.ts';
 import type { Counterexample } from '../../grading/judge/report.ts';
 
 export type CitingRun = Pick<Counterexample, 'events' | 'facts' | 'focus' | 'wait'> &
@@ -26,11 +27,9 @@ export function citedIn(run: CitingRun): number[] {
 }
 
 /** The slice often leads to an event that no rule cites, in which the wrong value arose. */
-const SLICE_LINES = 8;
-
 const nearestInSlice = (events: CitingRun['events']): number[] =>
   events
     .flatMap((it) => (it.kind === 'handler' ? (it.slice ?? []).map(({ distance }) => ({ n: it.n, distance })) : []))
     .sort((a, b) => a.distance - b.distance || b.n - a.n)
-    .slice(0, SLICE_LINES)
+    .slice(0, SHOWN_LINES_MAX)
     .map(({ n }) => n);

@@ -66,6 +66,15 @@ test('a deletion marks the code on either side', () => {
   ]);
 });
 
+test('a new line next to a deletion is listed once, as new', () => {
+  expect(editsBetween({ f: 'if (a) {\nb();\n}\nc();' }, { f: 'if (a) {\nb();\nd();\n}' })).toMatchObject([
+    { line: 3, isNeighbour: false },
+  ]);
+  expect(editsBetween({ f: 'a();\nb();\nc();' }, { f: 'b();' })).toEqual([
+    { file: 'f', line: 1, isNeighbour: true, removed: ['a();', 'c();'] },
+  ]);
+});
+
 test('white space inside a string is an edit, and all of a new file is', () => {
   expect(editsTo(BEFORE.with(5, "  return 'yes ';")).map(({ line }) => line)).toEqual([6]);
   expect(editsBetween({}, { constructor: 'a();\nb();' }).map(({ line }) => line)).toEqual([1, 2]);

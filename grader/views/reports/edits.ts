@@ -54,7 +54,7 @@ export function editsBetween(before: Texts, after: Texts): readonly EditedLine[]
     ofBefore.get(after) ??
     Object.entries(after).flatMap(([file, text]) => {
       const old = Object.hasOwn(before, file) ? before[file] : '';
-      return old === text ? [] : editsIn(file, codeLinesOf(old ?? ''), codeLinesOf(text));
+      return old === text ? [] : merged(editsIn(file, codeLinesOf(old ?? ''), codeLinesOf(text)));
     });
   known.set(before, ofBefore.set(after, edits));
   return edits;
@@ -83,6 +83,16 @@ function editsIn(file: string, before: readonly CodeLine[], after: readonly Code
       removed: removed.filter((_, place) => successors[place] === it).map(({ text }) => text),
     }));
   });
+}
+
+/** One edit for each line of a file. A new line may also be next to a deletion, and any line next to two. */
+function merged(edits: readonly EditedLine[]): EditedLine[] {
+  const byLine = new Map<number, EditedLine>();
+  for (const it of edits) {
+    const { isNeighbour = true, removed = [] } = byLine.get(it.line) ?? {};
+    byLine.set(it.line, { ...it, isNeighbour: isNeighbour && it.isNeighbour, removed: [...removed, ...it.removed] });
+  }
+  return [...byLine.values()];
 }
 
 /** The first of the lines that has the longest beginning and end in common with `old`. */

@@ -55,7 +55,7 @@ function decidingWords({ events, violation, facts, wait }: Counterexample): stri
   const happens = citedEvents(wait?.instead ?? '').includes(event.n)
     ? []
     : [`#${event.n}: ${describeFact(event, effectOf(ref))}.`];
-  // The event's words have the type of an effect.
+  // The event's description already names the effect's type.
   const isSaid = subject?.kind !== 'status' && happens.length > 0 && subject?.path.join('.') === 'type';
   if (subject === undefined || subject.path.length === 0 || isSaid) return happens[0];
   const field = asCode(pathText(subject.path));

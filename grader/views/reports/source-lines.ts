@@ -26,7 +26,7 @@ export function sourceLines({ lines, since }: LinesEntry, style: Style, folder: 
 const happened = ({ event, node, text }: ShownLine): string =>
   event === undefined ? text : `#${event} ${node}: ${text}`;
 
-/** The place, the code, what it replaced, and what happened. The first two share a row if they fit. */
+/** The place, the code, what happened, and what the code replaced. The first two share a row if they fit. */
 function fullRows(line: ShownLine, mark: string, { ink, width, ellipsis }: Style, folder: string): string[] {
   const place = placeText(line, folder);
   const first = `  ${mark} ${ink.cyan(place)}`;
@@ -37,9 +37,9 @@ function fullRows(line: ShownLine, mark: string, { ink, width, ellipsis }: Style
   );
   const words = text === '' ? [] : hang(INDENT, happened(line), width).slice(0, 2);
   if (source !== undefined && old.length === 0 && fits(source)) return [`${first}  ${ink.bold(source)}`, ...words];
-  const code = source === undefined ? [] : [INDENT + ink.bold(clip(source, width - INDENT.length, ellipsis)), ...old];
+  const code = source === undefined ? [] : [INDENT + ink.bold(clip(source, width - INDENT.length, ellipsis))];
   if (source === undefined && fits(happened(line))) return [`${first}  ${happened(line)}`];
-  return [first, ...code, ...words];
+  return [first, ...code, ...words, ...(source === undefined ? [] : old)];
 }
 
 function oneRow(line: ShownLine, mark: string, placeWidth: number, { ink, width, ellipsis }: Style): string {

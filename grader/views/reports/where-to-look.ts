@@ -4,7 +4,7 @@
  * values, and the second wrong logic. The words say what happened at a line, and never that it is wrong.
  */
 import type { HandlerEvent } from '../../engine/trace/events.ts';
-import type { SliceLine, SourceLine } from '../../engine/trace/provenance.ts';
+import { SHOWN_LINES_MAX, type SliceLine, type SourceLine } from '../../engine/trace/provenance.ts';
 import type { Counterexample } from '../../grading/judge/report.ts';
 import type { Baseline } from '../../grading/work/history.ts';
 import type { Texts } from '../../grading/work/lab.ts';
@@ -12,13 +12,11 @@ import { type EditedLine, editsBetween } from './edits.ts';
 import type { ShownLine } from './entries.ts';
 import { mayHaveRun, shortName, unreachedIn } from './executed.ts';
 
-export const LINES_MAX = 8;
-
 /** The program that fails, and the versions with which to compare it, the best first. */
 export interface Versions {
   readonly files?: Texts | undefined;
   readonly baselines?: readonly Baseline[] | undefined;
-  /** The lines with a warning, or with a type error that is likely to be a bug. */
+  /** The lines of the warnings and the type error that are shown with the failure. */
   readonly warnings?: readonly SourceLine[] | undefined;
 }
 
@@ -99,7 +97,7 @@ export function whereToLook(
   const lines = [...candidates.values()]
     .filter(({ score }) => score < weights.unrelated)
     .sort((a, b) => a.score - b.score || (b.event ?? 0) - (a.event ?? 0))
-    .slice(0, LINES_MAX)
+    .slice(0, SHOWN_LINES_MAX)
     .map(({ score, ...it }) => ({ ...it, source: sourceOf(it) }));
   const idle = functions.filter((it) => !uncalled.includes(it)).map(({ name }) => name);
   // Since the start of a lab, most functions are new, and a short run needs few of them.

@@ -158,8 +158,8 @@ function shownLine(shown: ShownLine, marksEdits: boolean, context: LinkContext) 
   );
   return html`<li>
     <p>${placeLink({ file, line }, context)}<code title=${source}>${edited}${colouredLine(source)}</code></p>
-    ${removed}
     ${event === undefined && text === '' ? nothing : happened}
+    ${removed}
   </li>`;
 }
 

@@ -37,7 +37,7 @@ function callWithSlice(start: StartBoot, program: BuiltProgram, command: CallCom
   // The lines that were recorded say nothing about the end of a longer call, unless it never ends.
   const isEndless = error?.kind === 'overrun';
   if (!graph.isComplete(0) && !isEndless) return answer;
-  const handlers = thrown === undefined && !isEndless ? [{ event: 0, distance: 0 }] : [];
+  const handlers = thrown === undefined ? [{ event: 0, distance: 0 }] : [];
   const criterion = { effects: [], statuses: [], handlers, ...(isEndless && { endless: 0 }) };
   return { ...answer, slice: sliceOf(graph, criterion, thrown).map(([, line]) => line) };
 }

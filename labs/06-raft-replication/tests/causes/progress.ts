@@ -1,6 +1,6 @@
 /**
  * Likely causes for the rules about progress. They follow what a test waited for from the client to the leader, to the
- * followers and back, and describe the first thing that is missing.
+ * followers and back, and describe the first thing that is missing, unless the report's lines show it.
  */
 
 import type * as raft from '#lab/shared/raft';

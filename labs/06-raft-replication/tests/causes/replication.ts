@@ -19,13 +19,12 @@ import {
 
 // ── From the leader to one follower ─────────────────────────────────────────────────────────────────────────────────
 
-/** Whether the follower has stopped answering, which the leader cannot help. */
-function isSilent({ run, term }: Leadership, follower: NodeId): boolean {
-  const own = run.handlersOf(follower);
+/** Whether the follower has stopped answering, which is not the leader's fault. */
+function isSilent(leader: Leadership, follower: NodeId): boolean {
+  const own = leader.run.handlersOf(follower);
   const since = own.slice(own.findLastIndex(({ sends }) => sends.some(({ message }) => isReply(message))) + 1);
-  return (
-    raft.isJudged(follower) && since.filter(({ message }) => isRequest(message) && message.term === term).length > 1
-  );
+  const [first, second] = since.filter(({ message }) => isRequest(message) && message.term === leader.term);
+  return raft.isJudged(follower) && first !== undefined && second !== undefined && leader.isOld(first);
 }
 
 function neverBacksUp(leader: Leadership, follower: NodeId): string | undefined {
