@@ -353,7 +353,7 @@ test("the editor's task finds violations, exceptions and refused code", async ()
     const match = new RegExp(regexp, 'm').exec(text) ?? [];
     found.push(`${match[severity]} ${match[file]} ${match[line]}`);
   }
-  expect(found).toEqual([14, 17, 17].map((it) => `error solutions/${lab}/client.ts ${it}`));
+  expect(found).toEqual([19, 17, 17].map((it) => `error solutions/${lab}/client.ts ${it}`));
 });
 
 test('the examples in "Debugging your protocol" show what it says', async () => {
@@ -363,7 +363,7 @@ test('the examples in "Debugging your protocol" show what it says', async () => 
   for (const [, code = '', output] of examples) {
     const program = programOf(solution, { 'client.ts': [['this.waiting.add(request.id);', code]] });
     const report = { ...(await inGuest(program, { test: 'hello' })), program: 'handed in' };
-    expect(renderText(report, { ...plainPage, width: 100, files: Object.fromEntries(program.files) })).toContain(
+    expect(renderText(report, { ...plainPage, width: 160, files: Object.fromEntries(program.files) })).toContain(
       output,
     );
   }

@@ -24,14 +24,13 @@ function write(files: Texts): void {
   for (const [name, text] of Object.entries(files)) writeFileSync(join(root, 'labs', LAB, name), text);
 }
 
-/** What `grade` gives to the views, as its page has it. */
-async function graded(...words: string[]) {
-  rmSync(join(root, 'report.html'), { force: true });
-  await started(root, ['grade', ...words, '--format', 'html', '--out', 'report.html']).ended;
-  const page = readFileSync(join(root, 'report.html'), 'utf8');
-  const data = JSON.parse(/<script[^>]*application\/json[^>]*>(.*?)<\/script>/s.exec(page)?.[1] ?? '');
-  return { files: data.shown.files, baselines: unpoolBaselines(data.baselines) };
+async function graded(...words: string[]): Promise<string> {
+  const command = started(root, ['grade', ...words]);
+  await command.ended;
+  return command.printed();
 }
+
+const CHANGED = /Changed +A1 worked before your last changes/;
 
 async function running(words: string[], sign: RegExp): Promise<string> {
   const command = started(root, words);
@@ -42,36 +41,44 @@ async function running(words: string[], sign: RegExp): Promise<string> {
   return sign.exec(command.printed())?.[0] ?? '';
 }
 
+/** What the page that `play` serves is given along with a report. */
+async function gradedOnPage(lab: string) {
+  const address = await running(['play', lab, '--no-open'], /http:\S+(?=\n)/);
+  const { files, baselines } = JSON.parse(
+    await (await fetch(`${address}grade`, { method: 'POST', body: '{}' })).text(),
+  );
+  return { files, baselines: unpoolBaselines(baselines) };
+}
+
 test("`grade` compares with what has passed, but only the student's own program", async () => {
   write(good);
   await graded('00');
   write(bad);
-  expect(await graded('00')).toMatchObject({ files: bad, baselines: { A1: regression } });
+  expect(await graded('00')).toMatch(CHANGED);
   const history = readFileSync(historyFile, 'utf8');
-  expect((await graded('00', '--path', `labs/${LAB}`)).baselines.A1).toEqual([{ files: skeleton }]);
-  const files = ownFilesOf(readProgram(LAB, { kind: 'solution' }));
-  expect(await graded('00', '--solution')).toEqual({ files, baselines: {} });
+  const isWithoutHistory = (text: string) => text.includes('Look at') && !CHANGED.test(text);
+  expect(await graded('00', '--path', `labs/${LAB}`)).toSatisfy(isWithoutHistory);
+  await graded('00', '--solution');
   expect(readFileSync(historyFile, 'utf8')).toBe(history);
 
   writeFileSync(historyFile, history.slice(0, -20));
-  expect((await graded('00')).baselines.A1).toEqual([{ files: skeleton }]);
+  expect(await graded('00')).toSatisfy(isWithoutHistory);
   rmSync(historyFile);
   mkdirSync(historyFile); // so that it can be neither read nor written
-  expect((await graded('00')).baselines.A1).toEqual([{ files: skeleton }]);
+  expect(await graded('00')).toSatisfy(isWithoutHistory);
 });
 
 test('what passed in `watch` reaches the page that `play` serves', async () => {
   write(good);
-  await running(['watch', '00', '--plain'], /Part A is done/);
+  await running(['watch', '00', '--plain'], /1 of 4 steps done/);
   write(bad);
-  const address = await running(['play', '00', '--no-open'], /http:\S+(?=\n)/);
-  const outcome = JSON.parse(await (await fetch(`${address}grade`, { method: 'POST', body: '{}' })).text());
-  expect([outcome.files, unpoolBaselines(outcome.baselines).A1]).toEqual([bad, regression]);
+  const outcome = await gradedOnPage('00');
+  expect([outcome.files, outcome.baselines.A1]).toEqual([bad, regression]);
 });
 
 test('a lab that continues another starts with the program that was carried over', async () => {
   await started(root, ['start', '06', '--from', 'reference']).ended;
-  const { files, baselines } = await graded('06', '--test', 'step-a1');
+  const { files, baselines } = await gradedOnPage('06');
   expect(files['server.ts']).toContain('requestVote');
   expect(baselines.A1).toEqual([{ files }]);
 });

@@ -10,6 +10,7 @@ const slips = [
   'Date.now();',
   'if (request.id in this.waiting) return;',
   'for (;;) {}',
+  "const made = [new Error('a'), new TypeError('b'), new Uint8Array(1), new TextEncoder()]; throw made[0];",
   '(this as any).missing.field;',
   'if (request) return this.onRequest(request);',
   '(this.waiting as any).union(new Set());',

@@ -229,11 +229,11 @@ function classOf(value: object): string {
   const prototype: object | null = Object.getPrototypeOf(value);
   if (prototype === null || prototype === Object.prototype) return 'Object';
   if (isIterator(value)) return 'Iterator';
-  // The sandbox turns their `constructor` into a getter.
-  const error = [Error, AggregateError, TypeError, RangeError, SyntaxError, ReferenceError, URIError, EvalError].find(
-    (it) => it.prototype === prototype,
-  );
-  const type = error ?? propertyOf(prototype, 'constructor');
+  // The sandbox turns their `constructor` into a getter, and its own `Error` has whatever name a bundler gives it.
+  const errors = { Error, AggregateError, TypeError, RangeError, SyntaxError, ReferenceError, URIError, EvalError };
+  const [error] = Object.entries(errors).find(([, it]) => it.prototype === prototype) ?? [];
+  if (error !== undefined) return error;
+  const type = propertyOf(prototype, 'constructor');
   const name = typeof type === 'function' ? propertyOf(type, 'name') : undefined;
   return typeof name === 'string' ? clipped(name) : 'Object';
 }

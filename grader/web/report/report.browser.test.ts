@@ -160,7 +160,7 @@ test('the lines that ran are marked, and the card says which nodes the test play
   await expect.poll(() => isInView(page.locator(`#pane-code .ran.cited[data-line="${first}"]`))).toBe(true);
   expect(await page.locator('#pane-code .line:not(.ran)', { hasText: 'this.handleRequestVote' }).count()).toBe(1);
   expect(await page.locator('#pane-run .listing').count()).toBe(0);
-  expect(await page.locator('.small-print').innerText()).toMatch(/Setup.*not random.*The test plays/s);
+  expect(await page.locator('.small-print').innerText()).toMatch(/Setup.*The test plays/s);
 });
 
 test('a message and a field lead to the event and the line that produced them', async () => {

@@ -26,6 +26,9 @@ export function makeAssert(spend: Spend): Assert {
     }
   }
 
+  // Reports show this name, which a bundler may change.
+  Object.defineProperty(AssertionError, 'name', { value: 'AssertionError' });
+
   /** `message` is the program's own, and takes precedence. */
   const fail = (message: unknown, reason?: string): never => {
     if (message instanceof Error) throw message;
