@@ -1,6 +1,6 @@
 /**
- * Finds type errors and warnings with one run of the compiler. `diagnoseAll` runs this in a process of its own, because
- * TypeScript's API blocks and cannot be cancelled.
+ * Finds type errors and warnings with one run of the compiler. This runs in a process of its own
+ * (`checker-process.ts`), because TypeScript's API blocks and cannot be cancelled.
  */
 import { existsSync } from 'node:fs';
 import { join, relative } from 'node:path';

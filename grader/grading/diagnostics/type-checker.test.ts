@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { diagnosePatiently } from '#dev/diagnose';
 import { gradingOf } from '#dev/edited-solution';
 import { courseRoot } from '../loader/root.ts';
+import { diagnose } from './type-checker.ts';
 
 const LAB = '06-raft-replication';
 const { programOf } = gradingOf(LAB);
@@ -24,4 +25,17 @@ test('the errors are those of the program that was graded, wherever its files ar
 
 test('without a type checker there are no errors', async () => {
   expect(await typeErrorsOf(LAB, typo, join(courseRoot, 'labs'))).toEqual([]);
+});
+
+test('a check that is cancelled or too slow finds nothing, and does not disturb the others', async () => {
+  const cancelled = new AbortController();
+  const ended = [
+    diagnose(LAB, typo, courseRoot, cancelled.signal),
+    diagnose(LAB, typo, courseRoot, new AbortController().signal, 0.001),
+  ];
+  const others = [typo, programOf({ kind: 'solution' })].map((it) => typeErrorsOf(LAB, it));
+  cancelled.abort();
+  expect((await Promise.all(ended)).flatMap(({ typeErrors }) => typeErrors)).toEqual([]);
+  expect((await Promise.all(others)).map(({ length }) => length)).toEqual([1, 0]);
+  expect(await typeErrorsOf(LAB, typo)).toHaveLength(1);
 });

@@ -2,16 +2,14 @@
  * Runs the TypeScript compiler on programs. Type errors and warnings are shown next to the results, but no verdict
  * depends on them.
  */
-import { execFile } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
-import { promisify } from 'node:util';
+import { pathToFileURL } from 'node:url';
 import type { Program } from '../loader/program.ts';
 import { kitOf, kitRoot } from '../loader/root.ts';
-import { bundleEntry, specifierOf } from '../sandbox/process/bundle.ts';
 import { makeTempFolder, removeTempFolder } from '../sandbox/process/temp-folder.ts';
+import { diagnoseInProcess } from './checker-process.ts';
 
 /** Where a type is missing, in the file of the error that this causes. `line` and `column` count from 1. */
 export interface MissingType {
@@ -79,11 +77,6 @@ export async function diagnoseAll(
 ): Promise<Diagnostics> {
   if (!existsSync(join(root, 'tsconfig.json'))) throw new Error('The course has no tsconfig.json.');
   const locator = compilerLocatorIn(kitOf(root));
-  const script = await bundleEntry({
-    entry,
-    resolveDir: dirname(fileURLToPath(import.meta.url)),
-    outFile: 'diagnose.cjs',
-  });
   const folder = makeTempFolder();
   try {
     for (const [id, { files, given }] of programs) {
@@ -102,10 +95,8 @@ export async function diagnoseAll(
     const config = { extends: join(root, 'tsconfig.json'), compilerOptions, include: ['./**/*.ts'] };
     writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
     writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify(config));
-    const result = join(folder, 'diagnostics.json');
-    const args = [script.file, locator, folder, String(options.warns ?? true), result];
-    await promisify(execFile)(process.execPath, args, { signal: options.signal, timeout: options.secondsMax * 1000 });
-    return JSON.parse(readFileSync(result, 'utf8'));
+    const question = { locator, folder, warns: options.warns ?? true };
+    return (await diagnoseInProcess(question, options)) as Diagnostics; // what `diagnoseFolder` returns
   } finally {
     removeTempFolder(folder);
   }
@@ -123,15 +114,6 @@ function nodeTypesFor(programs: readonly Program[]) {
   const manifest = createRequire(join(kitRoot, 'package.json')).resolve('@types/node/package.json');
   return { types: ['node'], typeRoots: [join(manifest, '../..')] };
 }
-
-const entry = `
-  import { writeFileSync } from 'node:fs';
-  import { diagnoseFolder } from ${specifierOf(new URL('./diagnose-folder.ts', import.meta.url))};
-  const [locator, folder, warns, result] = process.argv.slice(2);
-  import(locator).then(({ getDefaultExePath }) => {
-    writeFileSync(result, JSON.stringify(diagnoseFolder(getDefaultExePath(), folder, warns === 'true')));
-  });
-`;
 
 /** The URL of the module with which the TypeScript that is installed in `root` finds its binary. */
 function compilerLocatorIn(root: string): string {

@@ -4,6 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import type { Manifest } from '../course/manifest.ts';
 import { dependenciesOf } from './imports.ts';
 import { loadManifest } from './load-manifest.ts';
@@ -21,6 +22,9 @@ export function judgedFields({ quick, longScenarios, parts, ...rest }: Manifest)
   return { ...rest, parts: parts.map(({ hints, achievement, ...part }) => part) };
 }
 
+/** `watch` asks for the same hash several times a second, and comparing the files is much faster than hashing them. */
+let latest: { readonly modules: ReadonlyMap<string, string>; readonly hash: string } | undefined;
+
 /**
  * The hash of lab.json's `judgedFields`, and of every module that the tests import from the course's own files. Built
  * tests have the hash of their sources.
@@ -28,8 +32,10 @@ export function judgedFields({ quick, longScenarios, parts, ...rest }: Manifest)
 export function suiteHash(lab: string, root: string = courseRoot): string {
   const manifest = loadManifest(lab, root);
   const modules = modulesOf(suiteEntries(lab, root), manifest, root);
-  const hash = hashFiles(modules.set(`labs/${lab}/lab.json`, JSON.stringify(judgedFields(manifest))));
-  return readRecord(root)?.suites[hash] ?? hash;
+  modules.set(`labs/${lab}/lab.json`, JSON.stringify(judgedFields(manifest)));
+  if (latest === undefined || !isDeepStrictEqual(latest.modules, modules))
+    latest = { modules, hash: hashFiles(modules) };
+  return readRecord(root)?.suites[latest.hash] ?? latest.hash;
 }
 
 /** Path → text, for these modules of a lab's tests and all the course modules that they import. */

@@ -45,19 +45,19 @@ function codeLinesOf(source: string): CodeLine[] {
 /** A line of nothing but brackets and `else` does nothing by itself. */
 const isCode = ({ tokens }: CodeLine): boolean => /[^{}()[\]]/.test(tokens.replace('else', ''));
 
-/** `watch` draws its screen many times for each report. By the two versions. */
-const known = new WeakMap<Texts, WeakMap<Texts, readonly EditedLine[]>>();
+/** `watch` draws its screen many times for each save. By the name of a file: its latest comparison. */
+const known = new Map<string, { readonly old: string; readonly text: string; readonly edits: readonly EditedLine[] }>();
 
 export function editsBetween(before: Texts, after: Texts): readonly EditedLine[] {
-  const ofBefore = known.get(before) ?? new WeakMap<Texts, readonly EditedLine[]>();
-  const edits =
-    ofBefore.get(after) ??
-    Object.entries(after).flatMap(([file, text]) => {
-      const old = Object.hasOwn(before, file) ? before[file] : '';
-      return old === text ? [] : merged(editsIn(file, codeLinesOf(old ?? ''), codeLinesOf(text)));
-    });
-  known.set(before, ofBefore.set(after, edits));
-  return edits;
+  return Object.entries(after).flatMap(([file, text]) => {
+    const old = (Object.hasOwn(before, file) && before[file]) || '';
+    if (old === text) return [];
+    const latest = known.get(file);
+    if (latest?.old === old && latest.text === text) return latest.edits;
+    const edits = merged(editsIn(file, codeLinesOf(old), codeLinesOf(text)));
+    known.set(file, { old, text, edits });
+    return edits;
+  });
 }
 
 function editsIn(file: string, before: readonly CodeLine[], after: readonly CodeLine[]): EditedLine[] {
