@@ -103,7 +103,7 @@ export class SkippedCode {
       if (frame === undefined || frame.fn === owner) return frame;
       return this.sites[frame.fn]?.owner === OUTSIDE ? undefined : declaring(frame.call?.frame);
     };
-    return declaring(a) !== undefined && declaring(a) === declaring(b);
+    return a === b || (declaring(a) !== undefined && declaring(a) === declaring(b));
   }
 
   private branchesThatSkip(node: NodeId, actions: readonly Action[]): readonly Evaluation[] {

@@ -215,6 +215,11 @@ test('a loop that ends is not taken for the one that does not', async () => {
       for (let i = 0; i < 200; i++) n++;
     }`);
   expect(loops.slice.filter(({ role }) => role === 'failure')).toMatchObject([{ line: 4 }]);
+  for (const [body, rest, line] of [
+    ['let n = 0;\nwhile (n >= 0) {\nfor (let i = 0; i < 9; i++) { if (i === 2) break; }\nn++;\n}', '', 3],
+    ['f(4); f(5);', 'function f(n) {\nwhile (n !== 0) n -= 2;\n}', 5],
+  ] as const)
+    expect((await sliceOfMain(body, rest)).slice.filter(({ role }) => role === 'failure')).toMatchObject([{ line }]);
   const recursion = await sliceOfMain(
     'return f(1);',
     'function f(n) {\nfor (let i = 0; i < 3; i++) n++;\nreturn f(n);\n}',

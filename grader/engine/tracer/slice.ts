@@ -234,9 +234,15 @@ class Search {
       // A recursive call never finishes.
       const last = finished.at(-1) ?? evaluations.at(-2);
       if (last === undefined || last.order < halfway || evaluations.length === 1) continue;
-      const isEndless = use.kind === 'condition' && use.isLoop && last.isFinished && finished.every((it) => it.value);
+      // A loop that is entered again has another frame or another guard.
+      const passes = finished.filter(({ frame, guard }) => frame === last.frame && guard === last.guard);
+      const isEndless =
+        use.kind === 'condition' &&
+        use.isLoop &&
+        passes.every((it) => it.value) &&
+        passes.some((it) => it.order < halfway);
       if (isEndless) {
-        this.passes.set(last, finished.length);
+        this.passes.set(last, passes.length);
         this.failing.add(last);
       }
       this.push(last, isEndless ? 0 : inHandler.repeated);

@@ -27,12 +27,14 @@ const entry = `
   );
 `;
 
+export class CheckerTimeout extends Error {}
+
 /** It does not keep this process alive, and it ends when this process does. */
 let idle: ChildProcess | undefined;
 
 /**
- * Resolves to the result of `diagnoseFolder`. Rejects if the check fails, is cancelled, or takes more than
- * `secondsMax`. The process is then killed.
+ * Resolves to the result of `diagnoseFolder`. Rejects if the check fails or is cancelled, and with a `CheckerTimeout`
+ * if it takes more than `secondsMax`. The process is then killed.
  */
 export async function diagnoseInProcess(
   question: Question,
@@ -70,18 +72,21 @@ async function start(): Promise<ChildProcess> {
 /** Its timer keeps this process alive until the answer arrives. */
 function ask(child: ChildProcess, question: Question, signal: AbortSignal, secondsMax: number): Promise<unknown> {
   return new Promise((resolve, reject) => {
-    const settle = (answer: Answer) => {
+    const settle = (result: { found: unknown } | Error) => {
       clearTimeout(timer);
-      signal.removeEventListener('abort', stop);
-      child.off('message', settle).off('exit', stop).off('error', stop);
-      if ('found' in answer) resolve(answer.found);
-      else reject(new Error(answer.error));
+      signal.removeEventListener('abort', onAbort);
+      child.off('message', onAnswer).off('exit', onExit).off('error', settle);
+      if (result instanceof Error) reject(result);
+      else resolve(result.found);
     };
-    const stop = () => settle({ error: 'The type checker did not finish.' });
-    const timer = setTimeout(stop, secondsMax * 1000);
-    signal.addEventListener('abort', stop);
-    child.on('message', settle).on('exit', stop).on('error', stop);
-    if (signal.aborted) stop();
+    const onAnswer = (answer: Answer) => settle('found' in answer ? answer : new Error(answer.error));
+    const onAbort = () => settle(new Error('The type check was cancelled.'));
+    const onExit = (code: number | null, cause: string | null) =>
+      settle(new Error(`The type checker ended with ${cause ?? `exit code ${code}`}.`));
+    const timer = setTimeout(() => settle(new CheckerTimeout()), secondsMax * 1000);
+    signal.addEventListener('abort', onAbort);
+    child.on('message', onAnswer).on('exit', onExit).on('error', settle);
+    if (signal.aborted) onAbort();
     else child.send(question);
   });
 }

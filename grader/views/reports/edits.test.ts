@@ -68,7 +68,7 @@ test('a deletion marks the code on either side', () => {
 
 test('a new line next to a deletion is listed once, as new', () => {
   expect(editsBetween({ f: 'if (a) {\nb();\n}\nc();' }, { f: 'if (a) {\nb();\nd();\n}' })).toMatchObject([
-    { line: 3, isNeighbour: false },
+    { line: 3, isNeighbour: false, removed: [] },
   ]);
   expect(editsBetween({ f: 'a();\nb();\nc();' }, { f: 'b();' })).toEqual([
     { file: 'f', line: 1, isNeighbour: true, removed: ['a();', 'c();'] },

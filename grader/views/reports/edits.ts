@@ -45,17 +45,17 @@ function codeLinesOf(source: string): CodeLine[] {
 /** A line of nothing but brackets and `else` does nothing by itself. */
 const isCode = ({ tokens }: CodeLine): boolean => /[^{}()[\]]/.test(tokens.replace('else', ''));
 
-/** `watch` draws its screen many times for each save. By the name of a file: its latest comparison. */
-const known = new Map<string, { readonly old: string; readonly text: string; readonly edits: readonly EditedLine[] }>();
+/** `watch` draws its screen many times for each save. By the name of a file: its latest text, and the comparisons. */
+const known = new Map<string, { readonly text: string; readonly byOld: Map<string, readonly EditedLine[]> }>();
 
 export function editsBetween(before: Texts, after: Texts): readonly EditedLine[] {
   return Object.entries(after).flatMap(([file, text]) => {
     const old = (Object.hasOwn(before, file) && before[file]) || '';
     if (old === text) return [];
     const latest = known.get(file);
-    if (latest?.old === old && latest.text === text) return latest.edits;
-    const edits = merged(editsIn(file, codeLinesOf(old), codeLinesOf(text)));
-    known.set(file, { old, text, edits });
+    const byOld = latest?.text === text ? latest.byOld : new Map<string, readonly EditedLine[]>();
+    const edits = byOld.get(old) ?? merged(editsIn(file, codeLinesOf(old), codeLinesOf(text)));
+    known.set(file, { text, byOld: byOld.set(old, edits) });
     return edits;
   });
 }
@@ -85,12 +85,14 @@ function editsIn(file: string, before: readonly CodeLine[], after: readonly Code
   });
 }
 
-/** One edit for each line of a file. A new line may also be next to a deletion, and any line next to two. */
+/** One edit for each line of a file. A line may be next to two deletions. If it is new itself, only that counts. */
 function merged(edits: readonly EditedLine[]): EditedLine[] {
   const byLine = new Map<number, EditedLine>();
   for (const it of edits) {
-    const { isNeighbour = true, removed = [] } = byLine.get(it.line) ?? {};
-    byLine.set(it.line, { ...it, isNeighbour: isNeighbour && it.isNeighbour, removed: [...removed, ...it.removed] });
+    const other = byLine.get(it.line);
+    if (other?.isNeighbour && it.isNeighbour)
+      byLine.set(it.line, { ...it, removed: [...other.removed, ...it.removed] });
+    else if (other === undefined || other.isNeighbour) byLine.set(it.line, it);
   }
   return [...byLine.values()];
 }

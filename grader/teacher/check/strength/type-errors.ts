@@ -3,8 +3,8 @@
  * checker covers all mutants.
  */
 
-import type { ExecFileException } from 'node:child_process';
 import { CourseError } from '../../../grading/course/errors.ts';
+import { CheckerTimeout } from '../../../grading/diagnostics/checker-process.ts';
 import { diagnoseAll, type TypeProblem } from '../../../grading/diagnostics/type-checker.ts';
 import type { Program } from '../../../grading/loader/program.ts';
 import { courseRoot } from '../../../grading/loader/root.ts';
@@ -25,19 +25,17 @@ export async function mutantTypeErrors(
     [UNCHANGED, solution],
     ...mutants.map(({ id, program }) => [id, { ...solution, files: program.files }] as const),
   ]);
-  const checked = await diagnoseAll(lab, programs, root, { signal, secondsMax, warns: false }).catch(
-    (error: ExecFileException) => {
-      if (signal.aborted) return undefined;
-      if (error.killed)
-        throw new CourseError(
-          `TypeScript did not finish checking the mutants within ${secondsMax} seconds. The usual cause is a busy ` +
-            'machine. Run the command again when the machine is idle.',
-        );
+  const checked = await diagnoseAll(lab, programs, root, { signal, secondsMax, warns: false }).catch((error: Error) => {
+    if (signal.aborted) return undefined;
+    if (error instanceof CheckerTimeout)
       throw new CourseError(
-        `TypeScript is needed to type-check the mutants, but it does not run. Run \`npm ci\`. ${error.message}`,
+        `TypeScript did not finish checking the mutants within ${secondsMax} seconds. The usual cause is a busy ` +
+          'machine. Run the command again when the machine is idle.',
       );
-    },
-  );
+    throw new CourseError(
+      `TypeScript is needed to type-check the mutants, but it does not run. Run \`npm ci\`. ${error.message}`,
+    );
+  });
   return problemsIn(checked?.typeErrors ?? []);
 }
 
