@@ -180,7 +180,8 @@ const deletedElement: Check = (node, types) => {
 const arraysAdded: Check = (node, types) => {
   const binary = asBinary(node, ['+', '+=']);
   if (!binary || types.kindOf(binary.left) !== 'array' || types.kindOf(binary.right) !== 'array') return undefined;
-  const [left, right] = [quote(binary.left), quote(binary.right)];
+  const left = quote(binary.left);
+  const right = quote(binary.right);
   const instead = binary.operator === '+' ? `[...${left}, ...${right}]` : `${left}.push(...${right})`;
   return `\`${binary.operator}\` turns two arrays into a string. Write \`${instead}\`.`;
 };

@@ -85,7 +85,8 @@ export function placeOfEvent(shown: readonly ShownLine[], event: TraceEvent): So
  */
 export function keptLines(before: string, after: string): Map<number, number> {
   const linesOf = (text: string) => text.split(/\r?\n/).map((line) => line.trim());
-  const [old, now] = [linesOf(before), linesOf(after)];
+  const old = linesOf(before);
+  const now = linesOf(after);
   const kept = new Map<number, number>();
   const taken = new Set<number>();
   const extend = (from: number, to: number, step: 1 | -1) => {

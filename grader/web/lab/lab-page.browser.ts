@@ -262,7 +262,8 @@ export class LabPage {
 
   /** Where a line of the graded program is now. */
   private afterEdits({ file, line }: Place): Place {
-    const [graded, now] = [this.graded[file], this.workspace.files()[file]];
+    const graded = this.graded[file];
+    const now = this.workspace.files()[file];
     return { file, line: typeof graded === 'string' && now !== undefined ? lineAfterEdits(line, graded, now) : line };
   }
 

@@ -103,7 +103,8 @@ const statusAfter = (handler: HandlerEvent | undefined, all: readonly HandlerEve
 export function differences(pattern: Json | undefined, value: Json | undefined, path: Path = []): Path[] {
   if (pattern === undefined || matchesPattern(pattern, value)) return [];
   const partsOf = (it: Json | undefined) => (Array.isArray(it) || isRecord(it ?? null) ? Object(it) : undefined);
-  const [expected, actual] = [partsOf(pattern), partsOf(value)];
+  const expected = partsOf(pattern);
+  const actual = partsOf(value);
   if (expected === undefined || actual === undefined) return path.length === 0 ? [] : [path];
   return Object.keys(expected).flatMap((key) => differences(expected[key], actual[key], [...path, key]));
 }
