@@ -66,9 +66,10 @@ export function withheldVote(run: Run, log: OwnLog): string | undefined {
   const hasOldVote = (it: Handler) => Boolean(it.before?.votedFor) && it.before?.term !== it.after?.term;
   const isCleared = run.handlers.some((it) => hasOldVote(it) && sentIn(it, 'voteReply')?.granted);
   const early = hasOldVote(first) && !isCleared ? ' Also check that it clears its old vote before it decides.' : '';
+  // A refusal does not show which of the two conditions was false, so the cause must not single one out.
   return (
-    `${node} refuses in #${n}, although it is in the candidate's term and has not voted in it. Look at how it ` +
-    `compares the logs. ${logs}${early}`
+    `${node} refuses in #${n}, although it is in the candidate's term and has not voted in it. Check both how it ` +
+    `tests votedFor and how it compares the logs. ${logs}${early}`
   ).trim();
 }
 
