@@ -56,11 +56,12 @@ export const mayImport: { readonly [group: string]: { readonly [module: string]:
   },
   web: {
     page: [],
-    report: ['page'],
-    playground: ['page', 'report'],
-    exam: ['page', 'playground'],
-    lab: ['page', 'report', 'playground'],
-    editor: ['page', 'report', 'playground', 'lab'],
+    stage: ['page'],
+    report: ['page', 'stage'],
+    playground: ['page', 'stage', 'report'],
+    exam: ['page', 'stage', 'playground'],
+    lab: ['page', 'stage', 'report', 'playground'],
+    editor: ['page', 'stage', 'report', 'playground', 'lab'],
   },
   student: {
     watch: [],

@@ -65,6 +65,7 @@ class Tracker {
       first: (name: string) => store.first(name),
       stored: (key: string) => store.get(key),
       keys: () => store.keys(''),
+      logs: () => store.content().logs.map(([name]) => name),
       pages: new Map<number, readonly [Json | undefined, Json | undefined]>(),
       damage: [new Map<number, Damage>(), new Map<number, Damage>()] as const,
       requests: [] as NodeView['requests'][number][],

@@ -67,6 +67,8 @@ export interface NodeView<T extends ProtocolTypes = JsonTypes> {
   readonly stored: (key: string) => Json | undefined;
   /** The keys in its storage, sorted. */
   readonly keys: () => readonly string[];
+  /** The names of the logs in its storage, sorted. */
+  readonly logs: () => readonly string[];
   /** The last data that it put successfully on each of the two copies of each page. */
   readonly pages: ReadonlyMap<number, readonly [Json | undefined, Json | undefined]>;
   /** For each of the two copies, the pages that have gone bad since then. One that has revived may hold other data. */

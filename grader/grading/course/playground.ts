@@ -10,6 +10,7 @@ import type { Action } from '../../engine/simulator/actions.ts';
 import { FOREVER_MS } from '../../engine/simulator/manual-world.ts';
 import type { AnyWorkload, WorldPlan } from '../../engine/simulator/plan.ts';
 import type { NodeView } from '../../engine/trace/picture.ts';
+import type { StageDescription } from '../../engine/trace/stage.ts';
 import type { Transcript } from '../../engine/trace/transcript.ts';
 import { splitChoices, worldOf } from './make-world.ts';
 import type { ModelCheck, PlannedWorld, Protocol, Scenario, Storm, Test } from './suite.ts';
@@ -93,6 +94,8 @@ export interface ChallengeWorld
    */
   // biome-ignore lint/suspicious/noExplicitAny: only the lab knows the types of its protocols
   readonly caption?: (node: NodeView<any>) => string;
+  /** Replaces these parts of the lab's description of the stage, for a challenge that is about other fields. */
+  readonly stage?: StageDescription;
   /** Fields of messages and requests that play no part in this challenge. The buttons leave them out. */
   readonly hiddenFields?: readonly string[];
   readonly layout?: Layout;

@@ -33,6 +33,10 @@ export const suiteEntries = (lab: string, root: string): string[] =>
 export const pictureEntry = (lab: string, root: string): string | undefined =>
   ifInCourse(`labs/${lab}/tests/picture.ts`, root);
 
+/** The module that has the lab's words for the stage. Undefined if the lab has none. */
+export const stageEntry = (lab: string, root: string): string | undefined =>
+  ifInCourse(`labs/${lab}/tests/stage.ts`, root);
+
 /** Source code that declares the lab's `suite`, for a bundle whose imports are resolved from the course's root. */
 export function suiteSource(lab: string, { hasHiddenTests = true, hasPicture = true } = {}): string {
   const hidden = hasHiddenTests ? hiddenEntry(lab, courseRoot) : undefined;

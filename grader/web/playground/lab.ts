@@ -9,6 +9,7 @@ import type { Bounds } from '../../engine/simulator/effects.ts';
 import type { LiveProgram } from '../../engine/simulator/live-backend.ts';
 import type { NodePlan } from '../../engine/simulator/plan.ts';
 import type { DrawPicture, Picture } from '../../engine/trace/picture.ts';
+import type { StageDescription } from '../../engine/trace/stage.ts';
 import { Tracer } from '../../engine/tracer/tracer.ts';
 import type { BuiltProgram } from '../../grading/compiler/program.ts';
 import { CourseError } from '../../grading/course/errors.ts';
@@ -40,6 +41,7 @@ export interface LabDefinitions {
   /** They are not in the menu, and have no texts. */
   readonly examWorlds?: readonly ChallengeWorld[];
   readonly picture?: DrawPicture;
+  readonly stage?: StageDescription;
   /** Only needed for a counterexample, or if there is no `playground`. */
   readonly tests: readonly Test[];
   readonly bounds: Bounds;

@@ -12,7 +12,7 @@ import { codeHash, graderSources } from '../../grading/loader/cache-key.ts';
 import { hashFiles } from '../../grading/loader/hash.ts';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
 import { playgroundEntry } from '../../grading/loader/load-playground.ts';
-import { hiddenEntry, pictureEntry, publicEntry, stepsEntry } from '../../grading/loader/load-suite.ts';
+import { hiddenEntry, pictureEntry, publicEntry, stageEntry, stepsEntry } from '../../grading/loader/load-suite.ts';
 import type { Problem, Program } from '../../grading/loader/program.ts';
 import { readProgram } from '../../grading/loader/read-program.ts';
 import { courseRoot } from '../../grading/loader/root.ts';
@@ -103,14 +103,15 @@ ${labSettings(manifest)}
 const definitions = { playground, tests, ...settings };`;
 }
 
-/** Source code that declares `settings`: the `picture`, `bounds` and `manifest` of the lab's `LabDefinitions`. */
+/** Source code that declares `settings`: the `picture`, `stage`, `bounds` and `manifest` of a `LabDefinitions`. */
 export function labSettings(manifest: Manifest): string {
   const { id, lecture } = manifest;
   // Only what a report needs: a page may be published, and hints are for those who ask.
   const parts = manifest.parts.map(({ points }) => ({ points }));
   const data = JSON.stringify({ bounds: boundsOf(manifest), manifest: { id, lecture, parts } });
   return `${optionalImport('picture', pictureEntry(id, courseRoot))}
-const settings = { picture, ...${data} };`;
+${optionalImport('stage', stageEntry(id, courseRoot))}
+const settings = { picture, stage, ...${data} };`;
 }
 
 const optionalImport = (name: string, path: string | undefined): string =>

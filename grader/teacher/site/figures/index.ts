@@ -8,6 +8,7 @@ import type { NodeConstructor, NodeMembers } from '#contract';
 import { SharedNode } from '../../../engine/simulator/current-node.ts';
 
 export type { Json, NodeId } from '#contract';
+export type { StageDescription, StageField, StageValue, Tile } from '../../../engine/trace/stage.ts';
 export * as filters from '../../../grading/course/filters.ts';
 export * as script from '../../../grading/course/script.ts';
 export type { ChapterChallenge } from './challenge.ts';
