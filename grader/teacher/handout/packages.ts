@@ -8,6 +8,7 @@ import { CourseError } from '../../grading/course/errors.ts';
 import { dependenciesOf } from '../../grading/loader/imports.ts';
 import { KIT_PACKAGE, kitOf } from '../../grading/loader/root.ts';
 import type { Files } from '../../student/hand-in/files.ts';
+import { FONT_PACKAGE } from '../../web/page/font.ts';
 
 type Versions = Readonly<Record<string, string>>;
 
@@ -26,8 +27,8 @@ interface Package {
 /** Folder → package. The course itself is ''. */
 type Packages = Readonly<Record<string, Package>>;
 
-/** Needed although nothing imports them: the types that tsconfig.json names. */
-const alwaysNeeded = ['@types/node'];
+/** Needed although nothing imports them: the types that tsconfig.json names, and the font of the reports. */
+const alwaysNeeded = ['@types/node', FONT_PACKAGE];
 
 /** The kit needs these to try out a copy. The copy grades without them, so an autograder does not install them. */
 const developmentTools = ['@types/node', 'typescript', 'vitest'];

@@ -3,6 +3,8 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { bundle } from '../../web/page/bundle.ts';
+import { fontFace, fontFile, fontLicence } from '../../web/page/font.ts';
+import { hrefOf } from './rendering.ts';
 
 const entries = {
   'challenge.css': './challenge-player.css',
@@ -27,7 +29,17 @@ const bundledAsset = ([name, entry]: [string, string]): Asset => [
   async () => (await bundle(new URL(entry, import.meta.url))).replace(/url\(data:image\/gif[^)]*\)/, 'none'),
 ];
 
-export const siteAssets: Assets = new Map([...Object.entries(entries).map(bundledAsset), ...katexAssets()]);
+const FONT = 'assets/fonts/recursive.woff2';
+
+/** The element that loads the font. `page`: a path in the site. */
+export const fontStyle = (page: string): string => `<style>${fontFace(hrefOf(page, FONT))}</style>`;
+
+export const siteAssets: Assets = new Map([
+  ...Object.entries(entries).map(bundledAsset),
+  [FONT, async () => fontFile()],
+  ['assets/fonts/recursive-licence.txt', async () => fontLicence()],
+  ...katexAssets(),
+]);
 
 /** Each font comes in three formats, but every current browser uses the first. */
 function katexAssets(): Asset[] {

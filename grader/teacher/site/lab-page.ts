@@ -7,6 +7,7 @@ import type { SiteLabData } from '../../web/editor/lab-data.ts';
 import type { LessonData } from '../../web/lab/lesson-data.ts';
 import { labShell } from '../../web/lab/page.ts';
 import { dataScript, headOf } from '../../web/page/document.ts';
+import { fontStyle } from './assets.ts';
 import type { BuiltLab } from './lab-assets.ts';
 
 export interface LabPlace {
@@ -41,6 +42,7 @@ export function labPage({ data: built, hasHiddenTests }: BuiltLab, place: LabPla
 <html lang="en">
 <head>
 ${headOf(`${title} · ${course}`, { loadsFiles: true, runsPrograms: true })}
+${fontStyle(`labs/${built.manifest.id}.html`)}
 <link rel="stylesheet" href="../assets/editor/page.css?v=${data.version}">
 <script defer src="../assets/editor/page.js?v=${data.version}"></script>
 </head>

@@ -3,6 +3,7 @@ import { chapterNumber, isAppendix } from '../../grading/loader/chapters.ts';
 import { escaped } from '../../views/picture/svg-text.ts';
 import type { Language } from '../../views/viewer/words.ts';
 import { headOf, type Policy } from '../../web/page/document.ts';
+import { fontStyle } from './assets.ts';
 import { CHALLENGE_LIST, challengePath } from './challenge-paths.ts';
 import type { Rendered } from './markdown.ts';
 import { type Heading, hrefOf, stripTags } from './rendering.ts';
@@ -64,6 +65,7 @@ export const documentOf = ({ page, language }: Place, { title, name, policy }: H
 <html lang="${wordsIn[language].tag}">
 <head>
 ${headOf(title, policy)}
+${fontStyle(page)}
 <link rel="stylesheet" href="${hrefOf(page, `assets/${name}.css`)}">
 ${body.includes('class="katex"') ? `<link rel="stylesheet" href="${hrefOf(page, 'assets/math.css')}">` : ''}
 <script defer src="${hrefOf(page, `assets/${name}.js`)}"></script>

@@ -1,6 +1,8 @@
 /** The head of a page, and pages that need no other file. */
 import { createHash } from 'node:crypto';
 import { escaped } from '../../views/picture/svg-text.ts';
+import { inlineFont } from './font.ts';
+import { markFile } from './mark.ts';
 
 /** What a page may do. It can never run a script that it was not written with, or reach another host. */
 export interface Policy {
@@ -24,6 +26,7 @@ function policyOf({ scripts = [], loadsFiles, runsPrograms }: Policy): string {
     'script-src': [...own, ...hashes, ...(runsPrograms ? ["'unsafe-eval'"] : [])],
     'style-src': [...own, "'unsafe-inline'"],
     'img-src': [...own, 'data:'],
+    'font-src': [...own, 'data:'],
     'worker-src': runsPrograms ? ['blob:'] : [],
     'object-src': [],
     'base-uri': [],
@@ -34,19 +37,12 @@ function policyOf({ scripts = [], loadsFiles, runsPrograms }: Policy): string {
     .join('; ');
 }
 
-/** Three connected nodes. It is part of each page, because some pages are single files. */
-const icon =
-  '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 32 32" fill="#fff">' +
-  '<rect width="32" height="32" rx="7" fill="#1f5fd1"/>' +
-  '<path d="M16 9L8 23H24Z" fill="none" stroke="#fff" stroke-width="2"/>' +
-  '<circle cx="16" cy="9" r="5" fill="#f7e08a"/><circle cx="8" cy="23" r="4"/><circle cx="24" cy="23" r="4"/></svg>';
-
 /** The elements that start every `<head>`. `title`: HTML. */
 export const headOf = (title: string, policy: Policy | 'none'): string => `<meta charset="utf-8">
 ${policy === 'none' ? '' : `<meta http-equiv="content-security-policy" content="${policyOf(policy)}">`}
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <title>${title}</title>
-<link rel="icon" href="data:image/svg+xml,${encodeURIComponent(icon)}">
+<link rel="icon" href="data:image/svg+xml,${encodeURIComponent(markFile)}">
 <script>${savedTheme}</script>`;
 
 /** JSON data for the page's script, which reads it with `pageData`. */
@@ -67,7 +63,7 @@ export const singleFilePage = ({ title, body, style, script, data, ...policy }: 
 <html lang="en">
 <head>
 ${headOf(escaped(title), { ...policy, scripts: [script] })}
-<style>${style}</style>
+<style>${inlineFont()}${style}</style>
 </head>
 <body>
 ${body}

@@ -4,6 +4,7 @@ import { escaped } from '../../views/picture/svg-text.ts';
 import { type ShownRun, spaceTimeOf } from '../../views/viewer/space-time.ts';
 import { svgOf } from '../../views/viewer/svg.ts';
 import { bundle } from './bundle.ts';
+import { inlineFont } from './font.ts';
 
 /** `title`: plain text. `body`: HTML. */
 export const staticPage = async (title: string, body: string): Promise<string> => `<!doctype html>
@@ -11,7 +12,7 @@ export const staticPage = async (title: string, body: string): Promise<string> =
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <title>${escaped(title)}</title>
-<style>${await bundle(new URL('./plain-page.css', import.meta.url))}</style>
+<style>${inlineFont()}${await bundle(new URL('./plain-page.css', import.meta.url))}</style>
 ${body}
 </html>
 `;
