@@ -3,6 +3,7 @@
  * the program stores and whatever the description returns.
  */
 import type { Json } from '#contract';
+import type { ProtocolTypes } from './facts.ts';
 import type { NodeView } from './picture.ts';
 import { isRecord, short, typeOf } from './short.ts';
 import type { NodeState, Phrase, StageDescription, StageField, StageRole, StageValue, Tile } from './stage.ts';
@@ -75,23 +76,38 @@ function defaultRole({ role, status }: NodeView): StageRole {
 /** The status and the storage, by their own names. A field and a key with the same name share a column. */
 function rawFields(node: NodeView): StageField[] {
   const memory = namedParts('status', node.status).filter(([name, it]) => name !== 'role' || typeof it !== 'string');
-  const keys = node.keys().slice(0, FIELDS_MAX);
-  const disk = new Map<string, StageValue>(keys.map((key) => [key, short(node.stored(key) ?? null, VALUE_MAX)]));
-  for (const name of node.logs().slice(0, FIELDS_MAX)) disk.set(name, tilesOf(node.log(name)));
-  const pages = [...node.pages.values()].map(([first, second]) => first ?? second ?? null);
-  if (pages.length > 0) disk.set('pages', tilesOf(pages));
+  const disk = rawDisk(node);
 
   // Neither part may crowd out the other.
-  const inMemory = memory.slice(0, FIELDS_MAX - Math.min(disk.size, FIELDS_MAX / 2));
+  const inMemory = memory.slice(0, FIELDS_MAX - Math.min(disk.length, FIELDS_MAX / 2));
   const fields = inMemory.map(([label, value]): StageField => {
-    const stored = disk.get(label);
     // A log is not comparable with a field of the same name, which is often just its length.
-    if (typeof stored !== 'string') return { label, memory: short(value, VALUE_MAX) };
-    disk.delete(label);
-    return { label, memory: short(value, VALUE_MAX), disk: stored };
+    const at = disk.findIndex((it) => it.label === label && typeof it.disk === 'string');
+    const [stored] = at < 0 ? [] : disk.splice(at, 1);
+    return { ...stored, label, memory: short(value, VALUE_MAX) };
   });
-  return [...fields, ...[...disk].map(([label, value]) => ({ label, disk: value }))];
+  return [...fields, ...disk];
 }
+
+/** A node's keys, logs and pages as they are, for a description that cannot know what a program stores. */
+export function rawDisk(node: Pick<NodeView, 'keys' | 'stored' | 'logs' | 'log' | 'pages'>): StageField[] {
+  const keys = node.keys().slice(0, FIELDS_MAX);
+  const logs = node.logs().slice(0, FIELDS_MAX);
+  const pages = [...node.pages.values()].map(([first, second]) => first ?? second ?? null);
+  return [
+    ...keys.map((label) => ({ label, disk: short(node.stored(label) ?? null, VALUE_MAX) })),
+    ...logs.map((label) => ({ label, disk: tilesOf(node.log(label)) })),
+    ...(pages.length > 0 ? [{ label: 'pages', disk: tilesOf(pages) }] : []),
+  ];
+}
+
+/** The messages that a node has received since its last boot, oldest first. It can remember no others by itself. */
+export const receivedSinceBoot = <T extends ProtocolTypes>({ received, boot }: NodeView<T>) =>
+  received.filter((it) => it.boot === boot);
+
+/** A phrase with a seal, unless there are no words for the message. */
+export const sealed = (words: string | undefined, seal: number | undefined): Phrase | undefined =>
+  words === undefined ? undefined : { words, seal };
 
 function namedParts(name: string, value: Json): (readonly [string, Json])[] {
   if (value === null) return [];

@@ -63,8 +63,9 @@ function caption({ role, status, requests, outputs }: NodeView<warmUp.WarmUpType
   return outputs.map(({ value }) => `reported ticket ${value.ticket}`).join(', ') || 'waits for an answer';
 }
 
-const oneQuestion: Pick<Challenge, 'caption' | 'nodes' | 'network' | 'requests' | 'prunes'> = {
+const oneQuestion: Pick<Challenge, 'caption' | 'stage' | 'nodes' | 'network' | 'requests' | 'prunes'> = {
   caption,
+  stage: { timer: () => 'Time out' },
   nodes: cast(1),
   network: 'set',
   requests: questions.slice(0, 1),

@@ -21,12 +21,13 @@ const INDICES_MAX = 12;
 const CONFIGURATION_LENGTH_MAX = 28;
 
 type Fields = { readonly [field: string]: Json | undefined };
-const fieldsOf = (value: Json | undefined): Fields => Object(value);
-const countOf = (value: Json | undefined): number => (Number.isSafeInteger(value) ? Math.max(0, Number(value)) : 0);
+export const fieldsOf = (value: Json | undefined): Fields => Object(value);
+export const countOf = (value: Json | undefined): number =>
+  Number.isSafeInteger(value) ? Math.max(0, Number(value)) : 0;
 const textOf = (value: Json | undefined): string => (typeof value === 'string' ? value : '?');
 
 /** One server's log. `snapshot` and `commit` are indices, or 0 for none. */
-interface Log {
+export interface Log {
   readonly view: NodeView;
   readonly entries: readonly Json[];
   readonly first: number;
@@ -35,7 +36,7 @@ interface Log {
   readonly commit: number;
 }
 
-function logOf(view: NodeView): Log {
+export function logOf(view: NodeView): Log {
   const entries = view.log('log');
   const first = view.first('log');
   const snapshot = countOf(fieldsOf(view.stored('snapshot')).lastIncludedIndex);
@@ -43,7 +44,8 @@ function logOf(view: NodeView): Log {
   return { view, entries, first, last: Math.max(snapshot, first + entries.length - 1), snapshot, commit };
 }
 
-const termAt = ({ entries, first }: Log, index: number): number => countOf(fieldsOf(entries[index - first]).term);
+export const termAt = ({ entries, first }: Log, index: number): number =>
+  countOf(fieldsOf(entries[index - first]).term);
 
 /** Lab 05: each server's term and vote, and its log if the test prepared one. */
 export const elections: DrawPicture = (nodes, violation) => {
@@ -182,7 +184,7 @@ function boxesOf(log: Log, indices: readonly number[], isReport: boolean): Box[]
   return boxes;
 }
 
-function commandOf({ type, op, voters, next, learners }: Fields): string {
+export function commandOf({ type, op, voters, next, learners }: Fields): string {
   if (type === 'noop') return 'no-op';
   if (type === 'configuration') {
     // As in `describeVoters`, + always joins the two sets of voters.
@@ -215,7 +217,7 @@ function rowOf(view: NodeView, boxes: readonly Box[]): PictureRow {
 }
 
 /** In lab 07, a follower that does not vote is called a learner or a non-member, according to its own configuration. */
-function roleOf({ node, status }: NodeView): string {
+export function roleOf({ node, status }: NodeView): string {
   const { role, configuration } = fieldsOf(status);
   if (role === 'preCandidate') return 'pre-candidate';
   if (role !== 'follower' || configuration === undefined) return textOf(role);

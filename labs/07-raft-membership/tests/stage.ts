@@ -1,0 +1,2 @@
+/** The words on the stage, which all the Raft labs share. */
+export { stage } from '../../shared/raft/tests/stage.ts';
