@@ -31,6 +31,7 @@ export const challenges: ChapterChallenge[] = [
   {
     id: 'write-all',
     title: 'Break a store that waits for every replica',
+    twist: 'A write waits for every replica, but a read does not wait for the write.',
     difficulty: 1,
     objective: 'Make one read return the new value, and a later read the old one.',
     task:

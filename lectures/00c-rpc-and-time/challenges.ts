@@ -5,6 +5,7 @@ export const challenges: ChapterChallenge[] = [
   {
     id: 'pay-twice',
     title: 'Make one call pay twice',
+    twist: 'The client hides an error by calling again.',
     difficulty: 2,
     objective: 'Make the server execute one payment twice.',
     task:

@@ -7,6 +7,7 @@ export const challenges: ChapterChallenge[] = [
   {
     id: 'two-sequencers',
     title: 'Break total order without a crash',
+    twist: 'A new sequencer takes over without waiting for anyone.',
     difficulty: 2,
     objective: 'Make one process deliver x first, and another deliver y first.',
     task:
@@ -37,6 +38,7 @@ export const challenges: ChapterChallenge[] = [
   {
     id: 'count-twice',
     title: 'Make the bank look richer',
+    twist: 'The snapshot is correct, but only if no message overtakes another.',
     difficulty: 3,
     objective: 'Make a snapshot show more than the 200 that the bank really has.',
     task:

@@ -6,6 +6,7 @@ export const challenges: ChapterChallenge[] = [
   {
     id: 'late-confirmation',
     title: 'Confirm a stale read',
+    twist: 'The leader takes an old reply as proof that it still leads.',
     difficulty: 4,
     objective: 'Make s1 answer “old” to a read that begins after s2 has acknowledged the write of “new”.',
     task:

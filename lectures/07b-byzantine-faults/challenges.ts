@@ -41,6 +41,7 @@ export const challenges: ChapterChallenge[] = [
   {
     id: 'fifth-replica',
     title: 'One replica too many',
+    twist: 'The cluster has grown, but its quorum has not.',
     difficulty: 2,
     objective: 'Make one backup prepared for x, and another for y.',
     task:

@@ -48,6 +48,7 @@ export const challenges: ChapterChallenge[] = [
   {
     id: 'earlier-write-wins',
     title: 'Make the earlier write win',
+    twist: 'A writer picks its tag without asking the others.',
     difficulty: 3,
     objective: 'Finish one write, then begin and finish the other, and leave all three servers with the earlier value.',
     task:

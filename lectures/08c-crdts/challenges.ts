@@ -6,6 +6,7 @@ export const challenges: ChapterChallenge[] = [
   {
     id: 'fifo-is-not-enough',
     title: 'Make a set diverge',
+    twist: 'A removal can arrive before the addition that it undoes.',
     difficulty: 2,
     objective: 'Make two replicas disagree about x after both have applied the addition and the removal.',
     task:

@@ -104,6 +104,11 @@ export interface ChallengeWorld
 export interface ChallengeText {
   /** "Lose a committed entry" */
   readonly title: string;
+  /**
+   * For the list of challenges, in one short sentence: the program's flaw, or the limit that a correct one shows.
+   * Default: the objective.
+   */
+  readonly twist?: string;
   /** What to achieve, in one sentence. */
   readonly objective: string;
   /** The program, its flaw if it has one, and the starting position. */

@@ -95,6 +95,7 @@ export const playground: Playground = {
     {
       id: 'report-twice',
       title: 'Make a client report twice',
+      twist: 'The client takes a second answer for news.',
       difficulty: 1,
       objective: 'Make the client report two answers to one question.',
       task:
@@ -139,6 +140,7 @@ export const playground: Playground = {
     {
       id: 'two-tickets',
       title: 'Get two tickets for one question',
+      twist: 'The server stores its counter, but not its answers.',
       difficulty: 1,
       objective: 'Make the server issue two different tickets for one question.',
       task:

@@ -135,6 +135,7 @@ export const playground: Playground = {
     {
       id: 'two-holders',
       title: 'Grant the resource twice',
+      twist: 'The algorithm is correct, but only if messages arrive in order.',
       difficulty: 3,
       objective: 'Make p1 and p2 hold the resource at the same time.',
       task:
@@ -162,6 +163,7 @@ export const playground: Playground = {
     {
       id: 'answer-first',
       title: 'Deliver the answer before the question',
+      twist: 'Each sender’s order is kept, but not the order of cause and effect.',
       difficulty: 2,
       objective: 'Make a process pass on the answer A before the question Q that caused it.',
       task:

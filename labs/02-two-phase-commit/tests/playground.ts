@@ -80,6 +80,7 @@ const block: Challenge = {
   ...oneTransfer,
   id: 'block',
   title: 'Block this commit',
+  twist: 'The protocol is correct, but one crash can leave everyone waiting.',
   difficulty: 2,
   objective: 'With c down and both participants in doubt, make one of them hear “uncertain” from the other.',
   task:
@@ -135,6 +136,7 @@ const giveUp: Challenge = {
   ...oneTransfer,
   id: 'give-up',
   title: 'Give up too soon',
+  twist: 'A participant that has voted yes gets tired of waiting.',
   difficulty: 2,
   objective: 'Make one node commit the transfer while another aborts it.',
   task:

@@ -44,6 +44,7 @@ const diedOut = violationKind(
 export const killARumour: Challenge = {
   id: 'kill-a-rumour',
   title: 'Kill a rumour',
+  twist: 'The sites are correct, but a rumour need not reach them all.',
   difficulty: 4,
   objective: 'Make s1 and s2 both stop spreading the update before s3 has heard of it.',
   task:

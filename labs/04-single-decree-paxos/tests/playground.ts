@@ -174,6 +174,7 @@ const challenges: Challenge[] = [
     ...rivals,
     id: 'duel',
     title: 'Make two proposers duel',
+    twist: 'Paxos is always safe, but it may never decide.',
     difficulty: 4,
     objective: 'Get an accept from each proposer refused, before any acceptor has accepted a value.',
     task:
@@ -200,6 +201,7 @@ const challenges: Challenge[] = [
     ...rivals,
     id: 'two-values',
     title: 'Get two values chosen',
+    twist: 'The acceptors keep nothing on disk.',
     difficulty: 3,
     objective: 'Get x and y each accepted by two of the three acceptors.',
     task:

@@ -104,6 +104,7 @@ const challenges: Challenge[] = [
     ...threeServers,
     id: 'two-leaders',
     title: 'Elect two leaders in one term',
+    twist: 'A vote is stored, but never read back.',
     difficulty: 2,
     objective: 'Make two servers win the election of term 1.',
     task:
@@ -129,6 +130,7 @@ const challenges: Challenge[] = [
     ...threeServers,
     id: 'deposed-leader',
     title: 'Depose a leader without telling it',
+    twist: 'Raft allows one leader per term, not one at a time.',
     difficulty: 2,
     objective: 'Make two servers believe at the same moment that they are the leader.',
     task:

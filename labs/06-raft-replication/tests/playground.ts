@@ -125,6 +125,7 @@ const worlds: PlaygroundWorld[] = [
 const loseAnEntry: Challenge = {
   id: 'lose-an-entry',
   title: 'Lose a committed entry',
+  twist: 'The leader commits an earlier term’s entry by counting its copies.',
   difficulty: 5,
   objective: 'Get an entry committed, and have a server that lacks it win a later term.',
   task:
@@ -158,6 +159,7 @@ const loseAnEntry: Challenge = {
 const commitByReading: Challenge = {
   id: 'commit-by-reading',
   title: 'Lose a write by reading',
+  twist: 'A read commits the leader’s whole log.',
   objective: 'Get Ann’s write committed, and have a server that lacks it win a later term.',
   task:
     'A Raft leader may commit an entry only when a majority has it. But as in jgroups-raft 1.1.4, a read makes this ' +

@@ -122,6 +122,7 @@ const worlds: PlaygroundWorld[] = [
 const splitTheCluster: Challenge = {
   id: 'split-the-cluster',
   title: 'Split the cluster',
+  twist: 'A new leader changes the members before it has committed anything.',
   difficulty: 5,
   objective: 'Make two servers commit an entry, and the other two elect a leader that does not have it.',
   task:
@@ -158,6 +159,7 @@ const splitTheCluster: Challenge = {
 const smallQuorum: Challenge = {
   id: 'small-quorum',
   title: 'Outvote a small quorum',
+  twist: 'Half of the voters are enough to commit.',
   objective: 'Get an entry committed, and have a server that lacks it win a later term.',
   task:
     'Like MicroRaft 0.9, this Raft commits an entry once two of four voters have it. An election still needs a ' +
@@ -191,6 +193,7 @@ const growing = { log: [raft.change(1, 's1 s2 s3 + s1 s2 s3 s4 s5')] };
 const splitWhileGrowing: Challenge = {
   id: 'split-while-growing',
   title: 'Split a cluster while it grows',
+  twist: 'A new leader leaves a joint configuration before committing it.',
   objective: 'Get an entry committed, and have a server that lacks it win a later term.',
   task:
     's4 and s5 are joining s1, s2 and s3. Only s1, s4 and s5 have the joint configuration, in which each decision ' +

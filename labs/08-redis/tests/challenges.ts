@@ -56,6 +56,7 @@ const earlyOrder = prune<'waiting' | 'confirmed' | 'early'>({
 export const confirmedAndLost: Challenge = {
   id: 'confirmed-and-lost',
   title: 'Lose a write that WAIT has confirmed',
+  twist: 'The servers are correct, but a confirmed write need not survive a failover.',
   difficulty: 4,
   objective: 'Get the write of x confirmed by WAIT, and then erase it from every server.',
   task:

@@ -41,6 +41,7 @@ export const challenges: Challenge[] = [
   {
     id: 'lost-in-takeover',
     title: 'Lose an acknowledged write',
+    twist: 'A new server reads the log before it fences off the old one.',
     difficulty: 5,
     objective: 'Get a put acknowledged by t1, and then send t2 a get that misses it.',
     task:

@@ -33,6 +33,7 @@ const noWriteSkew = typed<lab.StoreTypes>().property<{ readNothing: string | nul
 const writeSkew: Challenge = {
   id: 'write-skew',
   title: 'Cause write skew',
+  twist: 'Writes take locks, but reads do not.',
   difficulty: 3,
   objective: 'Make both clients report a commit, although neither transaction saw the other’s write.',
   task:
