@@ -118,7 +118,9 @@ function virtualFiles(modules: ReadonlyMap<string, string>, wanted: ReadonlyMap<
       esbuild.onResolve({ filter: /.*/ }, ({ path, importer }) => {
         if (builtInModules.has(path)) return { path, namespace: 'built-in' };
         if (path.startsWith(entryPrefix)) return { path, namespace: 'entry' };
-        return { path: resolveFile(path, importer, files) ?? path, namespace: 'hand-in' };
+        // An entry names its file from the top folder, wherever that file is.
+        const from = importer.startsWith(entryPrefix) ? 'entry.ts' : importer;
+        return { path: resolveFile(path, from, files) ?? path, namespace: 'hand-in' };
       });
       esbuild.onLoad({ filter: /.*/, namespace: 'entry' }, ({ path }) => ({
         contents: entryText(path.slice(entryPrefix.length), wanted),

@@ -13,6 +13,7 @@ import type { NodeView } from '../../engine/trace/picture.ts';
 import type { StageDescription } from '../../engine/trace/stage.ts';
 import type { Transcript } from '../../engine/trace/transcript.ts';
 import { splitChoices, worldOf } from './make-world.ts';
+import type { Milestone } from './milestone.ts';
 import type { ModelCheck, PlannedWorld, Protocol, Scenario, Storm, Test } from './suite.ts';
 
 export interface Playground {
@@ -71,7 +72,7 @@ export interface RequestButton {
 }
 
 /**
- * A small world, and an invariant to violate in it. The page gets the state graph of a program in this world, never its
+ * A small world, and an invariant to violate in it. The page plays the state graph of a program in this world, not its
  * code. The search must be exhaustive, so bound it with `prunes`. Each of the player's moves is one transition of that
  * search: see `engine/model-checker/paths/stepper.ts`.
  */
@@ -131,6 +132,22 @@ export interface ChallengeText {
 export interface Challenge extends ChallengeWorld, ChallengeText {
   /** The id of a known-wrong program. Default: the solution. */
   readonly variant?: string;
+  /** The challenge runs the public program in `flawed/ID.ts` instead, shows its flawed lines, and asks for a fix. */
+  readonly repair?: Repair;
+  /** The id of the lesson's step in which students build this themselves, such as "A3". Default: the lab's start. */
+  readonly step?: string;
+}
+
+/** What follows a win: the player replaces the flawed lines, and the model checker tries to win again. */
+export interface Repair {
+  /** Who runs the lines, to follow "on": "every server". */
+  readonly runsOn: string;
+  /** What went wrong in those lines, and a question that leads to the fix. */
+  readonly question: string;
+  /** Lines that fix the flaw. The player can ask to see them. */
+  readonly reference: string;
+  /** A program that does nothing violates nothing, so a fix counts only if all of these can still be reached. */
+  readonly stillWorks: readonly Milestone[];
 }
 
 /** A challenge that an exam can set. A lab exports a list of these as `flaws` from its solution's `tests/exam.ts`. */

@@ -12,6 +12,7 @@ import type { Instruction, Watch } from '../../engine/simulator/script.ts';
 import type { ProtocolTypes } from '../../engine/trace/facts.ts';
 import { type Domain, domain } from './domain.ts';
 import type { Liberty } from './liberty.ts';
+import type { Milestone } from './milestone.ts';
 import { type NodeRule, nodeRule } from './node-rule.ts';
 import * as script from './script.ts';
 import type { Protocol, SingleMetricTest, StatisticalTest } from './suite.ts';
@@ -63,6 +64,7 @@ interface Typed<T extends ProtocolTypes> {
   };
   readonly liberty: <Memory>(definition: Liberty<Memory, T['message']>) => Liberty;
   readonly prune: <S>(definition: Prune<S, T>) => Prune;
+  readonly milestone: (definition: Milestone<T>) => Milestone;
   readonly workload: <S>(definition: Workload<S, T>) => Workload<S>;
   /** `S` is the state of the workload in the same world. */
   readonly endsWhen: <S>(definition: {
@@ -86,6 +88,7 @@ const untyped: { readonly [Name in keyof Typed<ProtocolTypes>]: unknown } = {
   fold: same,
   liberty: same,
   prune: same,
+  milestone: same,
   workload: same,
   endsWhen: same,
   script,

@@ -3,8 +3,9 @@ import { loadPlayground } from '../../grading/loader/load-playground.ts';
 import { type ProgramSource, readProgram } from '../../grading/loader/read-program.ts';
 import type { Alternative } from '../../grading/loader/variants.ts';
 import { panelsFile } from '../../web/page/panels-file.ts';
-import { buildFor, loadLab } from '../../web/playground/load-lab.ts';
+import { buildFor, flawedProgram, loadLab, searchChallenge } from '../../web/playground/load-lab.ts';
 import { playAtRandom } from '../../web/playground/players.ts';
+import { checkRepair } from './check-repair.ts';
 import type { LabCheck } from './lab-check.ts';
 
 const RANDOM_MOVES = 150;
@@ -40,11 +41,14 @@ export async function checkPlayground(
     }
   }
 
-  for (const { id, variant } of lab.playground.menu.challenges) {
-    const program = variant ? await build({ kind: 'variant', id: variant }) : solution;
+  for (const { id } of lab.playground.menu.challenges) {
     try {
-      const { answer } = lab.playground.graphOf(id, program);
-      say(true, `challenge ${id}: it can be won in ${answer.length} moves`);
+      const searched = await searchChallenge(lab, id);
+      say(true, `challenge ${id}: it can be won in ${searched.answer.length} moves`);
+      const flawed = flawedProgram(lab, id);
+      if (flawed === undefined) continue;
+      const states = await checkRepair(lab.playground, id, flawed, searched);
+      say(true, `challenge ${id}: its reference fix holds in all ${states} states`);
     } catch (error) {
       say(false, errorMessage(error));
     }

@@ -31,7 +31,9 @@ import { loadUnsandboxed } from '../../grading/sandbox/guest/load-unsandboxed.ts
 import { whereIn } from '../../grading/sandbox/guest/where.ts';
 import { type ChallengeGraph, Game } from './challenge/game.ts';
 import { findWin, type SearchedChallenge } from './challenge/search.ts';
-import { challengeWorld, challengeWorlds } from './challenge/worlds.ts';
+import { challengeWorld, challengeWorlds, publicChallenge } from './challenge/worlds.ts';
+import { type Fix, FixedProgram } from './fix/fixed-program.ts';
+import { flawedRunner, type Loader } from './fix/flawed-runner.ts';
 import type { PlayedRun } from './frame.ts';
 import { borrowedLayout, defaultLayout } from './layout.ts';
 import { type LabManifest, Session, type SessionSetup } from './session.ts';
@@ -59,7 +61,8 @@ interface OpenOptions extends Pick<SessionSetup, 'onProgress'> {
   readonly isTraced?: boolean;
 }
 
-type Loader = typeof loadUnsandboxed;
+/** A lab's program, a chapter's classes, or a public program with its flawed lines. */
+type ChallengeProgram = BuiltProgram | LiveProgram | Fix;
 
 export class PlaygroundLab {
   private readonly lab: LabDefinitions;
@@ -86,7 +89,8 @@ export class PlaygroundLab {
   /** The classes that a program must export, for the worlds of the menu and for these tests. */
   entriesFor(...tests: readonly string[]): readonly { readonly file: string; readonly export: string }[] {
     const needed = this.worldTests.filter((it) => tests.includes(it.id) || this.own.includes(it));
-    const all = [...needed, ...challengeWorlds(this.lab)].flatMap(({ protocol }) => Object.values(protocol.roles));
+    const worlds = challengeWorlds(this.lab).filter((it) => !('repair' in it)); // those have programs of their own
+    const all = [...needed, ...worlds].flatMap(({ protocol }) => Object.values(protocol.roles));
     return [...new Map(all.map((it) => [`${it.file} ${it.export}`, { file: it.file, export: it.export }])).values()];
   }
 
@@ -112,13 +116,23 @@ export class PlaygroundLab {
     return challengeWorld(this.lab, id);
   }
 
+  /** Throws a CourseError. */
+  challenge(id: string): Challenge {
+    return publicChallenge(this.lab, id);
+  }
+
+  /** A public challenge's program, with other lines in place of the flawed ones. Throws a CourseError. */
+  fixedProgram(id: string, fix: Fix): FixedProgram {
+    return new FixedProgram(this.challenge(id), this.lab, fix, this.load);
+  }
+
   /** `graph`: from a search of this challenge. Throws a CourseError. */
   game(id: string, graph: ChallengeGraph): Game {
     return new Game(this.challengeWorld(id), graph, this.lab);
   }
 
   /** Model-checks a public challenge, and tries its tutorial. Throws a CourseError unless both win. */
-  graphOf(id: string, program: BuiltProgram | LiveProgram, bounds?: SearchBounds): SearchedChallenge {
+  graphOf(id: string, program: ChallengeProgram, bounds?: SearchBounds): SearchedChallenge {
     const found = this.findWin(id, program, bounds);
     if (found === undefined)
       throw new CourseError(`The challenge "${id}" cannot be won: no run violates ${this.challengeWorld(id).goal.id}.`);
@@ -131,8 +145,10 @@ export class PlaygroundLab {
   }
 
   /** Searches every state of a challenge's world. Undefined if no moves win. Throws a CourseError. */
-  findWin(id: string, program: BuiltProgram | LiveProgram, bounds?: SearchBounds): SearchedChallenge | undefined {
+  findWin(id: string, program: ChallengeProgram, bounds?: SearchBounds): SearchedChallenge | undefined {
     const world = this.challengeWorld(id);
+    if ('lines' in program)
+      return findWin(world, flawedRunner(program.built, program.lines, world.protocol, this.load), this.lab, bounds);
     const live = 'start' in program ? program : liveProgramOf(program, world.protocol, this.load);
     return findWin(world, live, this.lab, bounds);
   }

@@ -20,6 +20,9 @@ import { save } from '../../grading/loader/save.ts';
 import { builtGraph } from '../../grading/loader/student-copy.ts';
 import { bundleEntry, specifierOf } from '../../grading/sandbox/process/bundle.ts';
 import { cachedBundle } from '../../grading/sandbox/process/bundle-cache.mjs';
+import type { SearchedChallenge } from './challenge/search.ts';
+import { type FlawedProgram, flawedRange } from './fix/flawed-program.ts';
+import { buildFlawed, readFlawed } from './fix/read-flawed.ts';
 import type { PlaygroundLab } from './lab.ts';
 import type { PlayableChallenges } from './page-data.ts';
 
@@ -136,16 +139,34 @@ export async function buildFor(
 export async function graphFile(lab: LoadedLab, id: string): Promise<Buffer> {
   const shipped = join(courseRoot, builtGraph(lab.manifest.id, id));
   if (existsSync(shipped)) return readFileSync(shipped);
-  const variant = lab.playground.menu.challenges.find((it) => it.id === id)?.variant;
-  const program = readProgram(lab.manifest.id, variant ? { kind: 'variant', id: variant } : { kind: 'solution' });
-  return cachedSearch(id, new Map([...program.files, ['lab', lab.code]]), async () => {
-    const { built } = await buildFor(lab, program);
-    try {
-      return lab.playground.graphOf(id, built).graph;
-    } catch (error) {
-      throw new CourseError(errorMessage(error)); // the bundle has a `CourseError` class of its own
-    }
-  });
+  const flawed = flawedProgram(lab, id);
+  const files = flawed === undefined ? secretProgram(lab, id).files : Object.entries(flawed.files);
+  return cachedSearch(id, new Map([...files, ['lab', lab.code]]), async () => (await searchChallenge(lab, id)).graph);
+}
+
+/** Undefined unless the challenge has a public program. Throws a CourseError. */
+export function flawedProgram({ manifest, playground }: LoadedLab, id: string): FlawedProgram | undefined {
+  const challenge = playground.challenge(id);
+  return challenge.repair && readFlawed(courseRoot, `labs/${manifest.id}/tests`, challenge);
+}
+
+function secretProgram({ manifest, playground }: LoadedLab, id: string): Program {
+  const { variant } = playground.challenge(id);
+  return readProgram(manifest.id, variant ? { kind: 'variant', id: variant } : { kind: 'solution' });
+}
+
+/** Model-checks a public challenge. Throws a CourseError unless it can be won. */
+export async function searchChallenge(lab: LoadedLab, id: string): Promise<SearchedChallenge> {
+  const flawed = flawedProgram(lab, id);
+  const program =
+    flawed === undefined
+      ? (await buildFor(lab, secretProgram(lab, id))).built
+      : { built: await buildFlawed(flawed), lines: flawedRange(flawed) };
+  try {
+    return lab.playground.graphOf(id, program);
+  } catch (error) {
+    throw new CourseError(errorMessage(error)); // the bundle has a `CourseError` class of its own
+  }
 }
 
 /**

@@ -14,7 +14,7 @@ import {
 import { Answered, Nothing, Request, ServerStatus } from '../messages.ts';
 import * as warmUp from './index.ts';
 
-const { prune } = typed<warmUp.WarmUpTypes>();
+const { milestone, prune } = typed<warmUp.WarmUpTypes>();
 const { delay, drop } = filters;
 const { clientProtocol, cast, question } = warmUp;
 
@@ -71,6 +71,18 @@ const oneQuestion: Pick<Challenge, 'caption' | 'stage' | 'nodes' | 'network' | '
   requests: questions.slice(0, 1),
   prunes: [threeAsks],
 };
+
+const twoQuestions = questions.map((it) => ({ ...it, node: 'c1' }));
+
+const reports = (id: string, ticket: number) => ({
+  output: ({ value }: { value: Answered }) => value.id === id && value.ticket === ticket,
+});
+
+const bothAnswered = milestone({
+  what: 'the client reports an answer to each of two questions',
+  requests: twoQuestions,
+  facts: [reports('q1', 1), reports('q2', 2)],
+});
 
 export const playground: Playground = {
   worlds: [
@@ -132,7 +144,13 @@ export const playground: Playground = {
             '“Deliver again”.',
         },
       ],
-      variant: 'a-new-ticket-is-news',
+      repair: {
+        runsOn: 'the client',
+        question: 'The two answers had different keys, so the second looked new. What do they have in common?',
+        reference: 'const key = id;',
+        stillWorks: [bothAnswered],
+      },
+      step: 'B2',
       protocol: clientProtocol,
       goal: warmUp.answeredOnce,
       ...oneQuestion,
@@ -155,7 +173,23 @@ export const playground: Playground = {
       fix:
         'Before it answers, the server must store which question got which ticket. After ' +
         'a crash, it reads that back.',
-      variant: 'counter-only',
+      repair: {
+        runsOn: 'the server',
+        question: 'The server saved its counter, but not which question had which ticket. What else must it save?',
+        reference: 'this.save({ count, tickets });',
+        stillWorks: [
+          bothAnswered,
+          milestone({
+            what: 'a restarted server knows how many tickets it has issued',
+            facts: [{ status: ({ before, after }) => before === null && after?.tickets === 1 }],
+          }),
+          milestone({
+            what: 'after a crash, a repeated ask gets its old ticket',
+            facts: [{ send: ({ node }) => node === 's' }, { crash: () => true }, { send: ({ node }) => node === 's' }],
+          }),
+        ],
+      },
+      step: 'D2',
       protocol: serverProtocol,
       goal: warmUp.executedAtMostOnce,
       crashes: { most: 1, among: ['s'] },

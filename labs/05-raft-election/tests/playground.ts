@@ -1,9 +1,17 @@
 /** What `lockstep play 05` offers. */
-import { type Challenge, type NodeId, type Playground, type PlaygroundWorld, typed, Violation } from '#course';
+import {
+  type Challenge,
+  type FactTest,
+  type NodeId,
+  type Playground,
+  type PlaygroundWorld,
+  typed,
+  Violation,
+} from '#course';
 import * as raft from './index.ts';
 
 const { cluster, protocol, timeout } = raft;
-const { property, prune } = typed<raft.RaftTypes>();
+const { milestone, property, prune } = typed<raft.RaftTypes>();
 
 // Rules that forbid acting too early are left out, because the student can fire any timer.
 const partB = [...raft.voteRules, raft.heartbeats, raft.electionStarts];
@@ -99,6 +107,12 @@ const threeServers: Pick<Challenge, 'protocol' | 'nodes' | 'network' | 'caption'
   hiddenFields: ['lastLogIndex', 'lastLogTerm', 'prevLogIndex', 'prevLogTerm', 'entries', 'leaderCommit', 'round'],
 };
 
+const s2Crashes: FactTest<raft.RaftTypes> = { crash: ({ node }) => node === 's2' };
+
+const s2VotesFor = (candidate: NodeId): FactTest<raft.RaftTypes> => ({
+  send: ({ node, to, message }) => node === 's2' && to === candidate && message.type === 'voteReply' && message.granted,
+});
+
 const challenges: Challenge[] = [
   {
     ...threeServers,
@@ -121,7 +135,21 @@ const challenges: Challenge[] = [
       'A server voted, crashed, and voted again in the same term. Two majorities always share a server, and that ' +
       'server’s single vote is all that limits a term to one leader.',
     fix: 'Storing the vote is not enough. A server must also read it back when it restarts.',
-    variant: 'vote-not-restored',
+    repair: {
+      runsOn: 'every server',
+      question: 'A server saved its vote, but did not read it back when it restarted. What should this line say?',
+      reference: 'this.votedFor = saved.votedFor;',
+      stillWorks: [
+        milestone({ what: 'a leader can be elected', facts: [{ status: ({ after }) => after?.role === 'leader' }] }),
+        milestone({ what: 's2 can vote for s1 after a restart', facts: [s2Crashes, s2VotesFor('s1')] }),
+        milestone({ what: 's2 can vote for s3 after a restart', facts: [s2Crashes, s2VotesFor('s3')] }),
+        milestone({
+          what: 's2 can repeat a vote from before its crash',
+          facts: [s2VotesFor('s1'), s2Crashes, s2VotesFor('s1')],
+        }),
+      ],
+    },
+    step: 'A1',
     crashes: { most: 1 },
     prunes: [termsUpTo(1)],
     goal: raft.electionSafety,

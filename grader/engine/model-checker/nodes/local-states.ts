@@ -77,10 +77,12 @@ export class LocalStates implements NodeRunner {
   private readonly states: LocalState[] = [];
   /** Called before each handler runs: the guest counts them. */
   private readonly beforeHandler: () => void;
+  /** Called after the reruns that rebuild a state, just before the handler that a question is about. */
+  private readonly afterRebuild: () => void;
   /** Whether a state with one shared object is distinct from a state with two equal objects. */
   private tellsApart: boolean;
 
-  constructor(setting: Setting, program: LiveProgram, beforeHandler: () => void = () => {}) {
+  constructor(setting: Setting, program: LiveProgram, beforeHandler = () => {}, afterRebuild = () => {}) {
     this.setting = setting;
     this.program = program;
     this.runner = new HandlerRunner(setting, program);
@@ -90,6 +92,7 @@ export class LocalStates implements NodeRunner {
     );
     this.writers = setting.nodes.map(() => this.newWriter());
     this.beforeHandler = beforeHandler;
+    this.afterRebuild = afterRebuild;
     this.tellsApart = setting.tellsApart ?? false;
   }
 
@@ -239,6 +242,7 @@ export class LocalStates implements NodeRunner {
     const { node } = question;
     const { runner } = this;
     this.prepare(question, form);
+    this.afterRebuild();
     const ran = runner.run(question, this.identity(question));
     const instance = runner.instance(node);
     if (ran.nodeError !== undefined || instance === undefined) return { ran, instance: undefined, fields: undefined };

@@ -53,6 +53,8 @@ export interface Answer {
    * states had the same number. From now on each has its own, so the search must restart.
    */
   readonly tellsApart: boolean;
+  /** What a runner that watches the program has seen in the handler. The search ignores it. */
+  readonly note?: string | undefined;
 }
 
 /** What happened to one node since its last boot. */

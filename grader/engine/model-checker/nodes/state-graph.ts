@@ -17,7 +17,7 @@ export interface StateGraph {
 
 type Edge = readonly [
   ...question: [node: number, kind: number, state: number, from: number, subject: number, clock: number],
-  ...answer: [state: number, effects: number, status: number, left: number],
+  ...answer: [state: number, effects: number, status: number, left: number, note?: number],
 ];
 const QUESTION_LENGTH = 6;
 
@@ -44,7 +44,8 @@ export class GraphRecorder implements NodeRunner {
       }
       this.readsClock ||= answer.readsClock;
       const results = [this.intern(answer.effects), this.intern(answer.status), this.intern(answer.left)] as const;
-      this.edges.push([node, kind, state, from, this.intern(subject), clock, answer.state, ...results]);
+      const edge = [node, kind, state, from, this.intern(subject), clock, answer.state, ...results] as const;
+      this.edges.push(answer.note === undefined ? edge : [...edge, this.intern(answer.note)]);
     }
     return answers;
   }
@@ -86,7 +87,9 @@ export class GraphPlayer implements NodeRunner {
     return questions.map((question) => {
       const edge = this.edges.get(this.questionKey(question, canonical(question.subject)));
       if (edge === undefined) throw new Error('The state graph has no such step. Was it made for another world?');
-      const [, effects, status = null, left] = edge.slice(QUESTION_LENGTH).map((it) => this.graph.values[it]);
+      const [, effects, status = null, left, note] = edge
+        .slice(QUESTION_LENGTH)
+        .map((it = -1) => this.graph.values[it]);
       return {
         state: edge[QUESTION_LENGTH],
         status,
@@ -97,6 +100,7 @@ export class GraphPlayer implements NodeRunner {
         readsClock: false,
         lacksOutcome: false,
         tellsApart: false,
+        note: typeof note === 'string' ? note : undefined,
       };
     });
   }

@@ -27,6 +27,8 @@ interface Clock {
 }
 
 export class StateBackend implements NodeBackend {
+  /** The `note` of each handler so far. */
+  readonly notes: Answer['note'][] = [];
   private readonly nodeRunner: NodeRunner;
   private readonly last: (LastHandler | undefined)[] = [];
   private readonly clocks: (Clock | undefined)[] = [];
@@ -46,6 +48,7 @@ export class StateBackend implements NodeBackend {
     if (answer?.lacksOutcome) [answer] = this.nodeRunner.answer([question]);
     if (answer === undefined) throw new Error('a question without an answer');
     this.last[node.index] = { answer, settled: node.store.settled };
+    this.notes.push(answer.note);
     const { run } = node;
     for (const effect of answer.effects) {
       if (effect.kind === 'write') node.store.write(effect.op);

@@ -44,6 +44,9 @@ export interface Walk extends ReachedState {
 export const identityOf = (step: PathStep): string =>
   canonical(step.kind === 'deliver' ? [step.from, step.to, step.message] : { ...step });
 
+/** The moves of an opening cannot be made. */
+export class OpeningError extends Error {}
+
 export class Stepper {
   private readonly machine: Machine;
   private readonly model: WorldModel;
@@ -56,7 +59,7 @@ export class Stepper {
     this.crashesMax = model.crashes?.most ?? 0;
   }
 
-  /** Makes the moves of `opening`. Throws an Error if one is not allowed, or violates a property. */
+  /** Makes the moves of `opening`. Throws an OpeningError if one is not allowed, or violates a property. */
   begin(booted: ReachedState, opening: readonly string[]): Walk {
     let walk: Walk = { ...booted, messageNames: this.withNewMessages(new Map(), booted.state), violation: undefined };
     for (const [i, name] of opening.entries()) {
@@ -64,10 +67,10 @@ export class Stepper {
       const move = allowed.find((it) => it.name === name);
       const which = `Move ${i + 1} of the opening, "${name}",`;
       if (move === undefined)
-        throw new Error(
+        throw new OpeningError(
           `${which} is not possible. The possible moves are: ${allowed.map((it) => it.name).join(', ')}.`,
         );
-      if (move.violation !== undefined) throw new Error(`${which} already wins: ${move.violation}`);
+      if (move.violation !== undefined) throw new OpeningError(`${which} already wins: ${move.violation}`);
       walk = this.after(walk, move);
     }
     return walk;

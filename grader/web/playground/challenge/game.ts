@@ -4,6 +4,7 @@
  */
 import type { Json, NodeId } from '#contract';
 import { drawFrom } from '../../../engine/base/draw.ts';
+import type { NodeRunner } from '../../../engine/model-checker/nodes/node-runner.ts';
 import { GraphPlayer, type StateGraph } from '../../../engine/model-checker/nodes/state-graph.ts';
 import { boot } from '../../../engine/model-checker/paths/boots.ts';
 import type { PathStep } from '../../../engine/model-checker/paths/path.ts';
@@ -34,6 +35,11 @@ export interface ChallengeGraph extends StateGraph {
   readonly fewestMoves: number;
 }
 
+/** Takes the place of a graph, for a program that runs in this process. */
+export interface RunningProgram extends Pick<ChallengeGraph, 'fewestMoves' | 'readsClock'> {
+  readonly runner: NodeRunner;
+}
+
 export interface GameLab {
   readonly bounds: Bounds;
   readonly picture?: DrawPicture | undefined;
@@ -59,17 +65,17 @@ export class Game {
   private readonly fewestMoves: number;
   private readonly lab: GameLab;
   private readonly test: ModelCheck;
-  private readonly program: GraphPlayer;
+  private readonly program: NodeRunner;
   private readonly stepper: Stepper;
   private readonly start: Walk;
 
   /** `graph`: from `searchChallenge`, for this world. With any other graph, every method may throw. */
-  constructor(world: ChallengeWorld, graph: ChallengeGraph, lab: GameLab) {
+  constructor(world: ChallengeWorld, graph: ChallengeGraph | RunningProgram, lab: GameLab) {
     this.world = world;
     this.fewestMoves = graph.fewestMoves;
     this.lab = lab;
     this.test = modelCheckOf(world);
-    this.program = new GraphPlayer(graph);
+    this.program = 'runner' in graph ? graph.runner : new GraphPlayer(graph);
     const machine = new Machine(this.test, compileProtocol(world.protocol), this.program, graph.readsClock);
     const boots = boot(machine);
     const [booted] = 'booted' in boots ? boots.booted : [];
@@ -118,6 +124,12 @@ export class Game {
       })),
       log: events.map((event) => ({ move: moveOf(event), text: describeUntimedInFull(event) })),
       lastMove: last && summariseMove(last, events.slice(0, last.n)),
+      flawRuns: events
+        .filter((it) => it.kind === 'handler')
+        .flatMap((it, nth) => {
+          const values = replayed.notes[nth];
+          return values === undefined ? [] : { move: moveOf(it), node: it.node, values };
+        }),
       options: listed.map((move) => this.optionOf(move, waiting, marks)),
     };
   }
@@ -153,6 +165,15 @@ export class Game {
       const event = events.find(({ at }) => Math.floor(at / STEP_DURATION) === this.start.steps.length + nth + 1);
       return event && summariseMove(event, events.slice(0, event.n));
     });
+  }
+
+  /** The event of each move that can be made, and what has ended them. A handler that fails ends the events. */
+  replay(moves: readonly string[]) {
+    const { walk, made, refusal } = this.play(moves);
+    const { events } = this.simulate(walk);
+    const eventOf = (nth: number) =>
+      events.find(({ at }) => Math.floor(at / STEP_DURATION) === this.start.steps.length + nth + 1);
+    return { events: Array.from({ length: made }, (_, nth) => eventOf(nth)), violation: walk.violation, refusal };
   }
 
   /** The moves that follow a path of the model checker, after the opening. Throws an Error if there are none. */
@@ -208,8 +229,9 @@ export class Game {
     const events: TraceEvent[] = [];
     const run = { seed: 0, choices: choicesOf(steps) };
     const record = { event: (event: TraceEvent) => void events.push(event) };
-    const judged = judgeRun(this.test, run, new StateBackend(this.program), this.lab.bounds, record);
-    return { judged, events };
+    const backend = new StateBackend(this.program);
+    const judged = judgeRun(this.test, run, backend, this.lab.bounds, record);
+    return { judged, events, notes: backend.notes };
   }
 
   private captionOf(node: NodeView, { rows }: Picture): string | undefined {

@@ -27,8 +27,18 @@ export interface Position extends Pick<Frame, 'layout' | 'cuts' | 'picture'> {
   readonly log: readonly { readonly move: number; readonly text: string }[];
   /** Absent until the player has moved. */
   readonly lastMove?: MoveSummary | undefined;
+  /** The handlers that ran the challenge's flawed lines, oldest first. Empty if it has none. */
+  readonly flawRuns: readonly FlawRun[];
   /** In the order of their buttons. Empty once the challenge is won. */
   readonly options: readonly MoveOption[];
+}
+
+export interface FlawRun {
+  /** From 1; the boots and the opening have 0. */
+  readonly move: number;
+  readonly node: NodeId;
+  /** The local variables that the lines could use, one on each line: "saved = { term: 1 }". May be empty. */
+  readonly values: string;
 }
 
 export interface MoveOption {

@@ -7,6 +7,7 @@ import type { LiveProgram } from '../../../engine/simulator/live-backend.ts';
 import { CourseError } from '../../../grading/course/errors.ts';
 import { settingOf } from '../../../grading/course/make-world.ts';
 import { type ChallengeWorld, modelCheckOf } from '../../../grading/course/playground.ts';
+import type { RunnerFor } from '../fix/flawed-runner.ts';
 import { type ChallengeGraph, Game, type GameLab } from './game.ts';
 
 export interface SearchedChallenge {
@@ -22,7 +23,7 @@ const DEFAULT_BOUNDS: SearchBounds = { states: 1_000_000 };
 /** Searches every state. Returns undefined if no moves win. Throws a CourseError if the search cannot be finished. */
 export function findWin(
   world: ChallengeWorld,
-  program: LiveProgram,
+  program: LiveProgram | RunnerFor,
   lab: GameLab,
   bounds = DEFAULT_BOUNDS,
 ): SearchedChallenge | undefined {
@@ -31,7 +32,7 @@ export function findWin(
   if (goal.kind !== 'always') throw problem('needs an `always` property as its goal.');
   const test = { ...modelCheckOf(world), bounds };
   const setting = { ...settingOf(test, lab.bounds), tellsApart: true };
-  const recorder = new GraphRecorder(new LocalStates(setting, program));
+  const recorder = new GraphRecorder('start' in program ? new LocalStates(setting, program) : program(setting));
   // The player may wander anywhere before winning, so the graph needs more than the states up to the first win.
   const { end, violated, states } = explore(test, setting.protocol, recorder, { opening, isExhaustive: true });
   if (end.kind === 'not-established' && end.why !== 'bound') throw problem(`cannot be searched. ${end.because}`);

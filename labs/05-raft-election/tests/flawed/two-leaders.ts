@@ -1,0 +1,68 @@
+/**
+ * Just enough of Raft for the challenge: the first election of three servers. It has no logs, no heartbeats and no
+ * second term, so it is no starting point for the lab.
+ */
+import { Node, type NodeId } from '#contract';
+import type { HardState, Message, Role, Status } from '../../messages.ts';
+
+const TERM = 1;
+
+export class Server extends Node<Message, never, never> {
+  private role: Role = 'follower';
+  private term = 0;
+  private votedFor: NodeId | null = null;
+
+  // excerpt:start
+  override onStart() {
+    const saved = this.load();
+    this.term = saved.currentTerm;
+    // flaw:start
+    this.votedFor = null;
+    // flaw:end
+    this.waitForElection();
+  }
+  onRequestVote(candidate: NodeId) {
+    const vote = this.votedFor ?? candidate;
+    this.votedFor = vote;
+    this.save();
+    this.reply(candidate, vote === candidate);
+  }
+  // excerpt:end
+
+  override onMessage(from: NodeId, message: Message) {
+    this.term = TERM;
+    if (message.type === 'requestVote') this.onRequestVote(from);
+    // With its own vote, that makes two out of three.
+    if (message.type === 'voteReply' && message.granted && this.role === 'candidate') this.role = 'leader';
+  }
+
+  override onTimer() {
+    this.role = 'candidate';
+    this.term = TERM;
+    this.votedFor = this.self;
+    this.save();
+    this.broadcast({ type: 'requestVote', term: TERM, lastLogIndex: 0, lastLogTerm: 0 });
+  }
+
+  private waitForElection() {
+    if (this.term < TERM) this.setTimer('election', 150);
+  }
+
+  private reply(to: NodeId, granted: boolean) {
+    this.cancelTimer('election');
+    this.send(to, { type: 'voteReply', term: TERM, granted });
+  }
+
+  private load(): HardState {
+    return this.storage.get<HardState>('hardState') ?? { currentTerm: 0, votedFor: null };
+  }
+
+  private save() {
+    this.storage.set('hardState', { currentTerm: this.term, votedFor: this.votedFor });
+  }
+
+  get status(): Status {
+    const { role, term, votedFor } = this;
+    return { role, term, votedFor, leader: role === 'leader' ? this.self : null };
+  }
+}
