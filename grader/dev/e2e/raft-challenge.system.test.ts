@@ -1,15 +1,13 @@
 import { expect, test } from 'vitest';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
-import { readProgram } from '../../grading/loader/read-program.ts';
-import { buildFor, loadLab } from '../../web/playground/load-lab.ts';
+import { loadLab, searchChallenge } from '../../web/playground/load-lab.ts';
 
 const LAB = '06-raft-replication';
 const CHALLENGE = 'commit-by-reading';
 
 test('a lost entry wins whether it is committed before or after the election', async () => {
   const lab = await loadLab(loadManifest(LAB));
-  const { built } = await buildFor(lab, readProgram(LAB, { kind: 'variant', id: 'read-commits-the-log' }));
-  const game = lab.playground.game(CHALLENGE, lab.playground.graphOf(CHALLENGE, built).graph);
+  const game = lab.playground.game(CHALLENGE, (await searchChallenge(lab, CHALLENGE)).graph);
   const commit = ['request s1', 'request s1'];
   const election = ['fire s2 election', 'deliver s2 s3 requestVote', 'deliver s3 s2 voteReply'];
 

@@ -129,6 +129,17 @@ const driftingClocks: PlaygroundWorld = {
   outsideModel: ['crash', 'fire'],
 };
 
+const earlyAnswerPassedOn = typed<clocks.VectorTypes>().milestone({
+  what: 'an answer that arrives before its question is still passed on',
+  facts: [
+    { deliver: ({ node }) => node === 'p2' },
+    { request: ({ node }) => node === 'p2' },
+    { deliver: ({ node, message }) => node === 'p3' && message.id === 'A' },
+    { deliver: ({ node, message }) => node === 'p3' && message.id === 'Q' },
+    { output: ({ node, value }) => node === 'p3' && value.type === 'deliver' && value.id === 'A' },
+  ],
+});
+
 export const playground: Playground = {
   worlds: [logicalClocks, takingTurns, causalBroadcast, driftingClocks],
   challenges: [
@@ -181,7 +192,15 @@ export const playground: Playground = {
       fix:
         'Each broadcast carries a vector that says what its sender had delivered. The receiver holds it back until ' +
         'it has delivered all of that too.',
-      variant: 'waits-for-the-origin-only',
+      step: 'C4',
+      repair: {
+        runsOn: 'every process',
+        question:
+          'A process waits only for the sender’s own earlier broadcasts. Whose broadcasts must it wait for? The list ' +
+          'of all processes is this.nodes.',
+        reference: 'const waitFor = this.nodes;',
+        stillWorks: [earlyAnswerPassedOn],
+      },
       protocol: clocks.vectorProtocol,
       goal: clocks.causalDelivery,
       nodes,

@@ -10,7 +10,7 @@ import {
 } from '#course';
 import * as lab from './index.ts';
 
-const { property } = typed<lab.CommitTypes>();
+const { milestone, property } = typed<lab.CommitTypes>();
 
 const pairs = 3;
 
@@ -154,7 +154,25 @@ const giveUp: Challenge = {
   fix:
     'Voting yes gives up the right to abort. The participant must keep asking until it learns the decision, however ' +
     'long that takes.',
-  variant: 'aborts-when-in-doubt-for-long',
+  step: 'B8',
+  repair: {
+    runsOn: 'every participant',
+    question:
+      'A participant that had voted yes stopped waiting, and decided on its own. What should it do when its timer ' +
+      'fires again?',
+    reference: 'this.askCoordinator();',
+    stillWorks: [
+      milestone({
+        what: 'a participant whose first question goes unanswered can ask again, and commit',
+        facts: [
+          { timer: ({ node }) => node === 'p1' },
+          { timer: ({ node }) => node === 'p1' },
+          { send: ({ node, message }) => node === 'p1' && message.type === 'inquire' },
+          { output: ({ node, value }) => node === 'p1' && value.outcome === 'commit' },
+        ],
+      }),
+    ],
+  },
   hiddenFields: ['tx', 'work'],
   goal: lab.ac1Agreement,
 };

@@ -14,7 +14,7 @@ import type { PaxosMessage, PaxosOptions } from '../messages.ts';
 import * as paxos from './index.ts';
 
 const { accept, agents, DELTA, lead, prepare, propose, protocol } = paxos;
-const { property, prune } = typed<paxos.PaxosTypes>();
+const { milestone, property, prune } = typed<paxos.PaxosTypes>();
 
 const acceptorRules = [paxos.promiseKept, paxos.acceptanceReported, paxos.survivesCrashes, paxos.acceptorStatus];
 const proposerRules = [paxos.uniqueNumbers, paxos.interoperable, paxos.p2c, paxos.onlyProposed, paxos.oneValueChosen];
@@ -218,7 +218,28 @@ const challenges: Challenge[] = [
       'proposer as if it had never heard from the other.',
     fix: 'An acceptor must store each promise and each acceptance on disk before it replies.',
     nodes: withBareMajorities,
-    variant: 'nothing-on-disk',
+    step: 'A3',
+    repair: {
+      runsOn: 'every acceptor',
+      question:
+        'a2 saved nothing before it replied, so it had nothing to load after its crash. What must it save? To write ' +
+        'a field x to disk, use this.save({ x: this.x }).',
+      reference: 'this.save({\n  promised: this.promised,\n  accepted: this.accepted,\n});',
+      stillWorks: [
+        milestone({
+          what: 'after x is chosen and a2 has restarted, p2 can still get a2 to accept x',
+          facts: [
+            { send: ({ node, message }) => node === 'a1' && message.type === 'accepted' },
+            { send: ({ node, message }) => node === 'a2' && message.type === 'accepted' },
+            { crash: ({ node }) => node === 'a2' },
+            {
+              send: ({ node, to, message }) =>
+                node === 'a2' && to === 'p2' && message.type === 'accepted' && message.value === 'x',
+            },
+          ],
+        }),
+      ],
+    },
     crashes: { most: 1, among: ['a1', 'a2', 'a3'] },
     prunes: [attemptsUpTo({ p1: 1, p2: 1 })],
     goal: paxos.oneValueChosen,

@@ -1,8 +1,8 @@
-/** Goals and requests for the challenges of labs 06 and 07. */
+/** Goals, milestones and requests for the challenges of labs 06 and 07. */
 import { type NodeId, type Ref, typed, Violation } from '#course';
 import * as raft from './index.ts';
 
-const { nodeRule, property } = typed<raft.ReplicationTypes>();
+const { milestone, nodeRule, property } = typed<raft.ReplicationTypes>();
 
 export const requestsTo = <Request>(node: NodeId, ...requests: Request[]) =>
   requests.map((request, at) => ({ at, node, request }));
@@ -65,6 +65,21 @@ function lossIn({ wins, commits }: Decisions, actingTerm: number): Violation | u
 export const VALUE = 'a';
 export const put = raft.put('ann', 1, VALUE);
 export const read = raft.read('bob', 1);
+
+export const commits = (leader: NodeId, index: number, what: string) =>
+  milestone({
+    what,
+    facts: [{ status: ({ node, after }) => node === leader && after.role === 'leader' && after.commitIndex >= index }],
+  });
+
+export const readReturnsWrite = milestone({
+  what: 'once Ann’s write is committed, Bob’s read can still return it',
+  facts: [
+    { output: ({ value }) => value.type === 'reply' && value.client === put.client },
+    { request: ({ request }) => request.type === 'read' },
+    { output: ({ value }) => value.type === 'reply' && value.client === read.client && value.result === VALUE },
+  ],
+});
 
 interface Order {
   readonly isAcknowledged: boolean;

@@ -10,7 +10,7 @@ import {
   timersUpTo,
 } from '#course';
 import { elections, firstLeader } from '../../shared/raft/tests/challenges.ts';
-import { nothingIsLost, put, read } from './challenges.ts';
+import { commits, nothingIsLost, put, read, readReturnsWrite } from './challenges.ts';
 import * as raft from './index.ts';
 
 // ── Shared with lab 07 ──────────────────────────────────────────────────────────────────────────────────────────────
@@ -145,7 +145,15 @@ const loseAnEntry: Challenge = {
   fix:
     'A leader counts copies only of entries from its own term. Committing one of ' +
     'those commits all entries before it.',
-  variant: 'old-term-commit',
+  step: 'A6',
+  repair: {
+    runsOn: 'the leader',
+    question:
+      'A majority had the entry, but it was from an earlier term, so a rival could still win without it. What else ' +
+      'must be true before the leader commits an entry?',
+    reference: 'return this.isMajority(holders) &&\n  this.termAt(index) === this.term;',
+    stillWorks: [commits('s1', 2, 's1 can still commit the entry that it has at index 2')],
+  },
   protocol: raft.protocol,
   goal: nothingIsLost,
   nodes: servers([[1, 2], [1], [1, 3]], { maxEntries: 1 }),
@@ -154,7 +162,7 @@ const loseAnEntry: Challenge = {
   prunes: [elections({ s1: 5, s3: 5 })],
 };
 
-// ── A bug of a real system, planted in this lab's solution ──────────────────────────────────────────────────────────
+// ── A bug of a real system ───────────────────────────────────────────────────────────────────────────────────────────
 
 const commitByReading: Challenge = {
   id: 'commit-by-reading',
@@ -178,7 +186,15 @@ const commitByReading: Challenge = {
     'and is answered once that index has been applied.',
   difficulty: 3,
   shipped: { system: 'jgroups-raft', version: '1.1.4' },
-  variant: 'read-commits-the-log',
+  step: 'C3',
+  repair: {
+    runsOn: 'the leader',
+    question:
+      'To answer the read, s1 committed its whole log, including a write that nobody else had. Which index can a ' +
+      'read use without committing anything?',
+    reference: 'const index = this.commitIndex;',
+    stillWorks: [readReturnsWrite],
+  },
   protocol: raft.protocol,
   goal: nothingIsLost,
   nodes: servers([[], [], []]),

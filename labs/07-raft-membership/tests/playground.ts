@@ -6,10 +6,14 @@ import {
   type PlaygroundWorld,
   type RequestButton,
   timersUpTo,
+  typed,
 } from '#course';
+import { commits } from '../../06-raft-replication/tests/challenges.ts';
 import { pace, putX, timesOf } from '../../06-raft-replication/tests/playground.ts';
 import { elections } from '../../shared/raft/tests/challenges.ts';
 import * as raft from './index.ts';
+
+const { milestone } = typed<raft.MembershipTypes>();
 
 type Setups = NonNullable<Parameters<typeof raft.machines>[2]>;
 
@@ -141,7 +145,17 @@ const splitTheCluster: Challenge = {
   fix:
     'A leader must commit an entry from its own term before it changes the configuration. Then s4 would have had ' +
     'that entry, and would have refused to vote for s1.',
-  variant: 'no-own-commit',
+  step: 'A4',
+  repair: {
+    runsOn: 'the leader',
+    question:
+      's2 changed the members before it had committed anything, so s1’s rival change could still win. What must be ' +
+      'true of the last committed entry first?',
+    reference: 'const term = this.termAt(committed);\nreturn term === this.term;',
+    stillWorks: [
+      milestone({ what: 's2 can still remove s1', facts: [{ output: ({ value }) => value.type === 'changed' }] }),
+    ],
+  },
   protocol: raft.protocol,
   goal: raft.quorumsOverlap,
   nodes: machines('s1 s2 s3 s4', raft.configuration('s1 s2 s3 s4'), {
@@ -154,7 +168,7 @@ const splitTheCluster: Challenge = {
   prunes: [elections({ s1: 3, s2: 2 })],
 };
 
-// ── Bugs of real systems, planted in this lab's solution ────────────────────────────────────────────────────────────
+// ── Bugs of real systems ─────────────────────────────────────────────────────────────────────────────────────────────
 
 const smallQuorum: Challenge = {
   id: 'small-quorum',
@@ -179,7 +193,16 @@ const smallQuorum: Challenge = {
     'overlap. Using majorities only during a change is not enough, because s2 did not know that there was one.',
   difficulty: 4,
   shipped: { system: 'MicroRaft', version: '0.9' },
-  variant: 'half-commits',
+  step: 'A1',
+  repair: {
+    runsOn: 'the leader',
+    question: 's2 committed an entry that only two of its four voters had. How many must have it?',
+    reference: 'return yes > voters / 2;',
+    stillWorks: [
+      commits('s2', 1, 's2 can still commit with three of its four voters'),
+      commits('s1', 2, 's1 can still commit with two of its three voters'),
+    ],
+  },
   protocol: raft.protocol,
   goal: raft.quorumsOverlap,
   nodes: splitTheCluster.nodes,
@@ -213,7 +236,16 @@ const splitWhileGrowing: Challenge = {
     'it, and they refuse any candidate that still uses the old configuration.',
   difficulty: 5,
   shipped: { system: 'Apache Ratis', version: '3.3.0' },
-  variant: 'inherited-joint-ends-at-once',
+  step: 'D3',
+  repair: {
+    runsOn: 'the leader',
+    question:
+      's1 had inherited the joint configuration from an earlier term, and left it at once, although neither s2 nor ' +
+      's3 had it. When may a leader append the new configuration?',
+    reference: 'return committed;',
+    // After the joint configuration and s1's no-op, it has index 3.
+    stillWorks: [commits('s1', 3, 's1 can still commit the new configuration')],
+  },
   protocol: raft.protocol,
   goal: raft.quorumsOverlap,
   nodes: machines('s1 s2 s3 s4 s5', raft.configuration('s1 s2 s3', 's4 s5'), {

@@ -37,6 +37,11 @@ const putIsSeen = typed<lab.TabletTypes>().property<{ isAcknowledged: boolean; i
   },
 });
 
+const putIsTakenOver = typed<lab.TabletTypes>().milestone({
+  what: 't2 can still take over, and serve what was put at t1',
+  facts: [{ output: ({ node, value }) => node === 't2' && value.type === 'row' && value.cells.length > 0 }],
+});
+
 export const challenges: Challenge[] = [
   {
     id: 'lost-in-takeover',
@@ -62,7 +67,15 @@ export const challenges: Challenge[] = [
       'A successor must put up the fence first, and only then read the log. A late append is then either read or ' +
       'refused.',
     protocol: lab.partC.protocol,
-    variant: 'fence-after-reading',
+    step: 'C2',
+    repair: {
+      runsOn: 't1 and t2',
+      question:
+        't1’s append reached the log after t2 had read it, and before t2’s fence. In which order must a new holder ' +
+        'take these three steps?',
+      reference: "this.run('fence', 'read', 'serve');",
+      stillWorks: [putIsTakenOver],
+    },
     ...lab.smallTablet({ t1: [put('a', 'x')], t2: [get('a')] }, { t1: 1, t2: 1 }),
     layout: aboveServices,
     goal: putIsSeen,

@@ -30,6 +30,11 @@ const noWriteSkew = typed<lab.StoreTypes>().property<{ readNothing: string | nul
   },
 });
 
+const bothCommit = typed<lab.StoreTypes>().milestone({
+  what: 'both transactions can still commit, one after the other',
+  facts: [{ output: ({ value }) => value.type === 'committed' }, { output: ({ value }) => value.type === 'committed' }],
+});
+
 const writeSkew: Challenge = {
   id: 'write-skew',
   title: 'Cause write skew',
@@ -53,7 +58,15 @@ const writeSkew: Challenge = {
     'A transaction must also lock the keys that it reads, until it is decided. Then one of the two has to wait or ' +
     'abort.',
   protocol: lab.parts.C.protocol,
-  variant: 'no-read-locks',
+  step: 'C2',
+  repair: {
+    runsOn: 'both groups',
+    question:
+      'Each get left its key unlocked, so the other transaction could still append to it. Which operations must ' +
+      'take a lock?',
+    reference: 'this.locks.set(op.key, id);',
+    stillWorks: [bothCommit],
+  },
   nodes: lab.storeNodes(lab.storeOptions({ a: 'g1', b: 'g2' }, 2), ['c1', 'c2'], false),
   network: 'set',
   requests: [
