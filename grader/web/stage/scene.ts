@@ -15,6 +15,10 @@ export interface Scene {
   readonly heal?: SceneMove | undefined;
   /** The time that the timers' dials show, in µs. */
   readonly now?: number | undefined;
+  /** How the run got here from the last scene, which decides how envelopes travel. Default: they only fade. */
+  readonly motion?: 'forward' | 'backward' | undefined;
+  /** The keys of messages that have gone without arriving. */
+  readonly dropped?: readonly string[] | undefined;
   /** While there is one, the messages in flight are hidden until the user asks for them. */
   readonly blame?: Blame | undefined;
 }
@@ -74,6 +78,8 @@ export interface Blame {
 }
 
 export interface StageOptions {
+  /** Every field and move stays in view, even if the stage then has to scroll. A challenge needs them all. */
+  readonly showsAllFields?: boolean | undefined;
   /** Called when the user opens a node or a message, and with undefined when that closes. */
   readonly onSelect?:
     | ((selected: { readonly node: NodeId } | { readonly message: string } | undefined) => void)

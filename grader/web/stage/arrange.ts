@@ -1,0 +1,165 @@
+/** Decides where the nodes stand. It gets their measured sizes, so it works for any contents. */
+import type { NodeId } from '#contract';
+import type { Layout } from '../../grading/course/playground.ts';
+import { collide, isInside, type Point, type Rect, type Size } from './geometry.ts';
+
+/** The size of a node's memory and disk, and the room that its buttons take above, and its outputs below. */
+export interface NodeSize extends Size {
+  readonly id: NodeId;
+  readonly above: number;
+  readonly below: number;
+}
+
+export interface Arrangement extends Size {
+  /** The top left corner of each node's memory. */
+  readonly places: ReadonlyMap<NodeId, Point>;
+}
+
+export const MARGIN = 6;
+const SIDE_MARGIN = 22;
+const NODE_GAP = 10;
+/** Room for a node to grow, so that a first output or a longer log does not move the others. */
+const SLACK = 18;
+/** The rest of the stage is for the envelopes. */
+const COVERED_MAX = 0.52;
+/** On a large screen, neighbours are at most this far apart. */
+const SPREAD_MAX: Size = { width: 420, height: 200 };
+
+export const cardOf = ({ id, width, height }: NodeSize, { places }: Arrangement): Rect => ({
+  ...(places.get(id) ?? { x: 0, y: 0 }),
+  width,
+  height,
+});
+
+/** The node with its buttons and its outputs. */
+export function boundsOf(node: NodeSize, arrangement: Arrangement): Rect {
+  const card = cardOf(node, arrangement);
+  return { ...card, y: card.y - node.above, height: node.above + card.height + node.below };
+}
+
+/** Whether the nodes can stay where they are, although some may have grown. */
+export function stillFits(nodes: readonly NodeSize[], arrangement: Arrangement, gap = 0): boolean {
+  const all = nodes.map((node) => boundsOf(node, arrangement));
+  return all.every((one, i) => isInside(one, arrangement) && !all.slice(0, i).some((it) => collide(one, it, gap)));
+}
+
+/** Undefined unless the nodes fit into the box, and leave room for envelopes. */
+export function arrangeWithin(nodes: readonly NodeSize[], layout: Layout, box: Size): Arrangement | undefined {
+  const covered = nodes.reduce((sum, it) => sum + it.width * (it.above + it.height + it.below), 0);
+  if (covered > COVERED_MAX * box.width * box.height) return undefined;
+  const ids = nodes.map(({ id }) => id);
+  const grown = nodes.map((it) => ({ ...it, below: Math.max(it.below, SLACK) }));
+  return patternsOf(ids, layout)
+    .map((pattern) => spread(grown, pattern, box))
+    .find((it) => stillFits(grown, it, NODE_GAP));
+}
+
+/** Makes the stage as much higher than the box as it has to be. Undefined if the box is too narrow. */
+export function arrangeTaller(nodes: readonly NodeSize[], layout: Layout, box: Size): Arrangement | undefined {
+  const STEP = 20;
+  const heightMax = inColumn(nodes, box).height + box.height;
+  for (let height = box.height; height <= heightMax; height += STEP) {
+    const found = arrangeWithin(nodes, layout, { width: box.width, height });
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}
+
+/** For a phone: one below the other, on the left. `footer`: the room to leave below the last. */
+export function inColumn(nodes: readonly NodeSize[], box: Size, footer = 0): Arrangement {
+  const needed = nodes.reduce((sum, it) => sum + it.above + it.height + it.below, footer);
+  const gap = Math.max(MARGIN, Math.min(2 * SLACK, (box.height - needed) / nodes.length));
+  const places = new Map<NodeId, Point>();
+  let y = 0;
+  for (const { id, above, height, below } of nodes) {
+    places.set(id, { x: MARGIN, y: y + above });
+    y += above + height + below + gap;
+  }
+  return { places, width: box.width, height: Math.max(box.height, Math.round(y + footer)) };
+}
+
+/** Each node's position, from 0 to 1 in both directions. */
+type Pattern = ReadonlyMap<NodeId, Point>;
+
+/** From the best to the last resort. */
+function patternsOf(ids: readonly NodeId[], layout: Layout): Pattern[] {
+  const grids = [2, 3, 4, 6, 8].filter((count) => count < ids.length).map((count) => rows(split(ids, count)));
+  const ungrouped = [ring(ids), ...grids];
+  if (layout === 'ring') return ungrouped;
+  const groups = rows(groupsOf(ids, 'rows' in layout ? layout.rows : layout.columns));
+  const grouped = 'rows' in layout ? [groups, transposed(groups)] : [transposed(groups), groups];
+  return [...grouped, ...ungrouped];
+}
+
+/** Nodes that the layout forgets get a group of their own. */
+function groupsOf(ids: readonly NodeId[], named: readonly (readonly NodeId[])[]): NodeId[][] {
+  const groups = named.map((group) => group.filter((id) => ids.includes(id)));
+  const others = ids.filter((id) => !groups.flat().includes(id));
+  return [...groups, others].filter((group) => group.length > 0);
+}
+
+function split(ids: readonly NodeId[], count: number): NodeId[][] {
+  const boundary = (group: number) => Math.ceil((group * ids.length) / count);
+  return Array.from({ length: count }, (_, group) => ids.slice(boundary(group), boundary(group + 1)));
+}
+
+const shareOf = (place: number, count: number): number => (count < 2 ? 0.5 : place / (count - 1));
+
+function rows(groups: readonly (readonly NodeId[])[]): Pattern {
+  const longest = Math.max(...groups.map(({ length }) => length));
+  const positions = groups.flatMap((group, row) =>
+    group.map((id, member): [NodeId, Point] => {
+      const x = shareOf(member + (longest - group.length) / 2, longest);
+      return [id, { x, y: shareOf(row, groups.length) }];
+    }),
+  );
+  return new Map(positions);
+}
+
+const transposed = (pattern: Pattern): Pattern => new Map([...pattern].map(([id, { x, y }]) => [id, { x: y, y: x }]));
+
+/** Nodes are wider than they are high, so a regular pentagon would not fit into most boxes. */
+const PENTAGON: readonly Point[] = [
+  { x: 0.5, y: 0 },
+  { x: 1, y: 0.2 },
+  { x: 0.8, y: 1 },
+  { x: 0.2, y: 1 },
+  { x: 0, y: 0.2 },
+];
+
+function ring(ids: readonly NodeId[]): Pattern {
+  const { length } = ids;
+  if (length < 3) return rows([ids]);
+  if (length === 5) return new Map(ids.map((id, i) => [id, PENTAGON[i] ?? { x: 0, y: 0 }]));
+  // Three nodes read from left to right, with the second one lower. More go clockwise.
+  const step = (length === 3 ? -2 * Math.PI : 2 * Math.PI) / length;
+  const first = length % 2 === 1 && length > 3 ? 0 : -Math.PI / length;
+  const stretched = (values: readonly number[]) =>
+    values.map((it) => (it - Math.min(...values)) / (Math.max(...values) - Math.min(...values)));
+  const xs = stretched(ids.map((_, i) => Math.sin(first + i * step)));
+  const ys = stretched(ids.map((_, i) => -Math.cos(first + i * step)));
+  return new Map(ids.map((id, i) => [id, { x: xs[i] ?? 0, y: ys[i] ?? 0 }]));
+}
+
+/** Stretches the pattern over the box. Nodes at the same height in the pattern get the same top edge. */
+function spread(nodes: readonly NodeSize[], pattern: Pattern, box: Size): Arrangement {
+  const positionOf = ({ id }: NodeSize) => pattern.get(id) ?? { x: 0, y: 0 };
+  const largest = (of: (node: NodeSize) => number, among = nodes) => Math.max(0, ...among.map(of));
+  const linesOn = (axis: 'x' | 'y') => new Set(nodes.map((it) => positionOf(it)[axis].toFixed(2))).size;
+  const width = largest((it) => it.width);
+  const height = largest((it) => it.above + it.height + it.below);
+  const used = {
+    width: Math.min(box.width - 2 * SIDE_MARGIN, linesOn('x') * (width + SPREAD_MAX.width) - SPREAD_MAX.width),
+    height: Math.min(box.height - 2 * MARGIN, linesOn('y') * (height + SPREAD_MAX.height) - SPREAD_MAX.height),
+  };
+  const places = nodes.map((node): [NodeId, Point] => {
+    const { x, y } = positionOf(node);
+    const row = nodes.filter((it) => Math.abs(positionOf(it).y - y) < 0.01);
+    const above = largest((it) => it.above, row);
+    const rowHeight = above + largest((it) => it.height + it.below, row);
+    const left = (box.width - used.width) / 2 + x * (used.width - node.width);
+    const top = (box.height - used.height) / 2 + above + y * (used.height - rowHeight);
+    return [node.id, { x: Math.round(left), y: Math.round(top) }];
+  });
+  return { ...box, places: new Map(places) };
+}
