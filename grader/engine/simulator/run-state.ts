@@ -1,8 +1,8 @@
 /** Follows the events of a run, and keeps what they say about each node. */
 import type { Json, NodeId } from '#contract';
 import { type PicturedFailure, pictureOf } from '../trace/draw-picture.ts';
-import type { HandlerEvent, TraceEffect, TraceEvent } from '../trace/events.ts';
-import type { Damage, DrawPicture, NodeView, Picture } from '../trace/picture.ts';
+import type { HandlerEvent, TraceEffect, TraceEvent, WriteOp } from '../trace/events.ts';
+import type { Damage, DrawPicture, NodeView, Picture, StorageView } from '../trace/picture.ts';
 import type { NodePlan } from './plan.ts';
 import { Store } from './store.ts';
 
@@ -46,14 +46,17 @@ export function picturesAfter(
 
 class Tracker {
   private readonly store = new Store();
+  private readonly durable = new Store();
+  /** The writes that `store` has and `durable` lacks, oldest first. */
+  private lazyWrites: WriteOp[] = [];
   private readonly view;
   /** The node's latest handler, to which the world may still add effects, and how many of them have been applied. */
   private handler: HandlerEvent | undefined;
   private applied = 0;
 
   constructor({ id, role, options = {}, storage }: NodePlan) {
-    const { store } = this;
-    if (storage !== undefined) store.load(storage);
+    const { store, durable } = this;
+    if (storage !== undefined) for (const it of [store, durable]) it.load(storage);
     this.view = {
       node: id,
       role,
@@ -61,11 +64,8 @@ class Tracker {
       isUp: true,
       status: null as Json,
       boot: 0,
-      log: (name: string) => store.entriesOf(name),
-      first: (name: string) => store.first(name),
-      stored: (key: string) => store.get(key),
-      keys: () => store.keys(''),
-      logs: () => store.content().logs.map(([name]) => name),
+      ...viewOf(store),
+      durable: viewOf(durable),
       pages: new Map<number, readonly [Json | undefined, Json | undefined]>(),
       damage: [new Map<number, Damage>(), new Map<number, Damage>()] as const,
       requests: [] as NodeView['requests'][number][],
@@ -86,7 +86,10 @@ class Tracker {
     view.isUp = event.kind === 'handler';
     this.handler = event.kind === 'handler' ? event : undefined;
     this.applied = 0;
-    if (event.kind === 'crash') return this.store.crash();
+    if (event.kind === 'crash') {
+      this.lazyWrites = [];
+      return this.store.crash();
+    }
     const { cause } = event;
     if (cause.kind === 'start') view.boot = cause.boot;
     const when = { boot: view.boot, at: event.at };
@@ -111,10 +114,27 @@ class Tracker {
     else if (effect.kind === 'write') {
       store.write(effect.op);
       store.settle(effect.lazy);
+      this.lazyWrites.push(effect.op);
+      if (!effect.lazy) this.flush();
     } else if (effect.kind === 'put' && effect.fate === 'good') {
       const [first, second] = view.pages.get(effect.page) ?? [];
       view.pages.set(effect.page, effect.copy === 0 ? [effect.data, second] : [first, effect.data]);
       view.damage[effect.copy].delete(effect.page);
     } else if (effect.kind === 'put' && effect.fate === 'bad') view.damage[effect.copy].set(effect.page, 'bad');
   }
+
+  private flush(): void {
+    for (const op of this.lazyWrites.splice(0)) {
+      this.durable.write(op);
+      this.durable.settle(false);
+    }
+  }
 }
+
+const viewOf = (store: Store): StorageView => ({
+  log: (name) => store.entriesOf(name),
+  first: (name) => store.first(name),
+  stored: (key) => store.get(key),
+  keys: () => store.keys(''),
+  logs: () => store.content().logs.map(([name]) => name),
+});

@@ -3,27 +3,36 @@
  * the program stores and whatever the description returns.
  */
 import type { Json } from '#contract';
-import type { ProtocolTypes } from './facts.ts';
 import type { NodeView } from './picture.ts';
 import { isRecord, short, typeOf } from './short.ts';
 import type { NodeState, Phrase, StageDescription, StageField, StageRole, StageValue, Tile } from './stage.ts';
+import { asRaw, FIELDS_MAX, rawDisk, VALUE_MAX } from './stage-words.ts';
 import { harmless, shorten } from './text.ts';
 
-export const FIELDS_MAX = 8;
 export const TILES_MAX = 8;
 export const SEATS_MAX = 9;
 export const OUTPUTS_MAX = 3;
 /** In characters. */
 const LABEL_MAX = 24;
-const VALUE_MAX = 36;
 const PHRASE_MAX = 30;
 /** How many outputs are searched for some that the description does not leave out. */
 const RECENT_OUTPUTS = 50;
 
 /** `nodes`: all the nodes of the run, from `RunState`. */
-export function nodeStateOf(node: NodeView, nodes: readonly NodeView[], lab: StageDescription = {}): NodeState {
+export const nodeStateOf = (node: NodeView, nodes: readonly NodeView[], lab: StageDescription = {}): NodeState =>
+  stateOf(withDurableStorage(node), nodes.map(withDurableStorage), lab);
+
+export function nodeStatesOf(nodes: readonly NodeView[], lab: StageDescription = {}): NodeState[] {
+  const views = nodes.map(withDurableStorage);
+  return views.map((node) => stateOf(node, views, lab));
+}
+
+/** The stage's disk is what survives a crash, so a lazy write appears on it only once it is durable. */
+const withDurableStorage = (node: NodeView): NodeView => ({ ...node, ...node.durable });
+
+function stateOf(node: NodeView, nodes: readonly NodeView[], lab: StageDescription): NodeState {
   const { isUp } = node;
-  const role = isUp ? (attempt(() => boundedRole(lab.role?.(node))) ?? defaultRole(node)) : { word: node.role };
+  const role = isUp ? (attempt(() => boundedRole(lab.role?.(node, nodes))) ?? defaultRole(node)) : { word: node.role };
   const fields = attempt(() => boundedFields(lab.fields?.(node, nodes), isUp)) ?? boundedFields(rawFields(node), isUp);
   const outputs = node.outputs.slice(-RECENT_OUTPUTS).map(({ value }) => wordsFor(value, lab.output));
   return {
@@ -34,9 +43,6 @@ export function nodeStateOf(node: NodeView, nodes: readonly NodeView[], lab: Sta
     outputs: outputs.filter((it) => it !== '').slice(-OUTPUTS_MAX),
   };
 }
-
-export const nodeStatesOf = (nodes: readonly NodeView[], lab?: StageDescription): NodeState[] =>
-  nodes.map((node) => nodeStateOf(node, nodes, lab));
 
 export function phraseOf(message: Json, lab: StageDescription = {}): Phrase {
   const described = attempt((): Phrase | undefined => {
@@ -84,40 +90,14 @@ function rawFields(node: NodeView): StageField[] {
     // A log is not comparable with a field of the same name, which is often just its length.
     const at = disk.findIndex((it) => it.label === label && typeof it.disk === 'string');
     const [stored] = at < 0 ? [] : disk.splice(at, 1);
-    return { ...stored, label, memory: short(value, VALUE_MAX) };
+    return { ...stored, label, memory: asRaw(value) };
   });
   return [...fields, ...disk];
 }
 
-/** A node's keys, logs and pages as they are, for a description that cannot know what a program stores. */
-export function rawDisk(node: Pick<NodeView, 'keys' | 'stored' | 'logs' | 'log' | 'pages'>): StageField[] {
-  const keys = node.keys().slice(0, FIELDS_MAX);
-  const logs = node.logs().slice(0, FIELDS_MAX);
-  const pages = [...node.pages.values()].map(([first, second]) => first ?? second ?? null);
-  return [
-    ...keys.map((label) => ({ label, disk: short(node.stored(label) ?? null, VALUE_MAX) })),
-    ...logs.map((label) => ({ label, disk: tilesOf(node.log(label)) })),
-    ...(pages.length > 0 ? [{ label: 'pages', disk: tilesOf(pages) }] : []),
-  ];
-}
-
-/** The messages that a node has received since its last boot, oldest first. It can remember no others by itself. */
-export const receivedSinceBoot = <T extends ProtocolTypes>({ received, boot }: NodeView<T>) =>
-  received.filter((it) => it.boot === boot);
-
-/** A phrase with a seal, unless there are no words for the message. */
-export const sealed = (words: string | undefined, seal: number | undefined): Phrase | undefined =>
-  words === undefined ? undefined : { words, seal };
-
 function namedParts(name: string, value: Json): (readonly [string, Json])[] {
   if (value === null) return [];
   return isRecord(value) ? Object.entries(value) : [[name, value]];
-}
-
-function tilesOf(entries: readonly Json[]): StageValue {
-  const last = entries.slice(-3);
-  const tiles = last.map((it) => ({ text: short(it, LABEL_MAX) }));
-  return { kind: 'tiles', tiles, omitted: entries.length - last.length };
 }
 
 function boundedRole(role: string | StageRole | undefined): StageRole | undefined {

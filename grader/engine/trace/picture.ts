@@ -52,14 +52,7 @@ export type Damage = 'bad' | 'revived';
 /** `boot` counts from 1. `at`: when the handler began, in µs. */
 type When = { readonly boot: number; readonly at: number };
 
-/** What the facts of a run say about one node so far. It never includes the program's own fields. */
-export interface NodeView<T extends ProtocolTypes = JsonTypes> {
-  readonly node: NodeId;
-  readonly role: string;
-  readonly options: T['options'];
-  readonly isUp: boolean;
-  /** The last status that it reported, even if it has crashed since; null before the first. */
-  readonly status: T['status'] | null;
+export interface StorageView {
   /** The entries of a log in its storage, starting with the first one still stored. */
   readonly log: (name: string) => readonly Json[];
   /** The index of that entry. */
@@ -69,6 +62,18 @@ export interface NodeView<T extends ProtocolTypes = JsonTypes> {
   readonly keys: () => readonly string[];
   /** The names of the logs in its storage, sorted. */
   readonly logs: () => readonly string[];
+}
+
+/** What the facts of a run say about one node so far. It never includes the program's own fields. */
+export interface NodeView<T extends ProtocolTypes = JsonTypes> extends StorageView {
+  readonly node: NodeId;
+  readonly role: string;
+  readonly options: T['options'];
+  readonly isUp: boolean;
+  /** The last status that it reported, even if it has crashed since; null before the first. */
+  readonly status: T['status'] | null;
+  /** Its storage without the lazy writes that a crash would lose. */
+  readonly durable: StorageView;
   /** The last data that it put successfully on each of the two copies of each page. */
   readonly pages: ReadonlyMap<number, readonly [Json | undefined, Json | undefined]>;
   /** For each of the two copies, the pages that have gone bad since then. One that has revived may hold other data. */

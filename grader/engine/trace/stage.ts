@@ -11,11 +11,12 @@ import type { NodeView } from './picture.ts';
  *
  * Every function is optional and pure, and is called for every protocol of its lab and for any program, however wrong.
  * If it returns undefined or throws, the stage shows the data as it is: fields by their names, and messages by type.
+ * A node's storage is its `durable` storage here. `stage-words.ts` has the parts that most descriptions need.
  */
 // biome-ignore lint/suspicious/noExplicitAny: only the lab knows the types of its protocols
 export interface StageDescription<T extends ProtocolTypes = any> {
   /** For a node that is up. Default: the `role` in its status, or else its role in the protocol. */
-  readonly role?: (node: NodeView<T>) => string | StageRole | undefined;
+  readonly role?: (node: NodeView<T>, nodes: readonly NodeView<T>[]) => string | StageRole | undefined;
   /**
    * The most important first; about three fit. Return the same labels throughout a run, so that nothing jumps. It is
    * also called for a node that is down, whose `memory` is then left out. `nodes`: all of them.

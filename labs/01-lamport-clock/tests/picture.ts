@@ -9,6 +9,7 @@ import {
   type Picture,
   withDashes,
 } from '#course';
+import type { Stamped } from '../messages.ts';
 import {
   type AnyPartTypes,
   type ClockTypes,
@@ -81,6 +82,10 @@ function events(nodes: readonly NodeView<ClockTypes>[], violation: DetailedViola
   };
 }
 
+/** Compares by ⇒. `ids`: all processes, in the order that breaks ties. */
+export const totalOrder = (ids: readonly NodeId[]) => (a: Stamped, b: Stamped) =>
+  a.time - b.time || ids.indexOf(a.process) - ids.indexOf(b.process);
+
 function queues(nodes: readonly NodeView<MutexTypes>[], violation: DetailedViolation | undefined): Picture {
   const ids = nodes.map(({ node }) => node);
   const room = Math.min(ids.length, COLUMNS_MAX);
@@ -93,7 +98,7 @@ function queues(nodes: readonly NodeView<MutexTypes>[], violation: DetailedViola
     rows: nodes.map(({ node, status, received }, index) => {
       const { time = 0, holding = false, requested = null, queue = [] } = status ?? {};
       const requests = queue
-        .toSorted((a, b) => a.time - b.time || ids.indexOf(a.process) - ids.indexOf(b.process))
+        .toSorted(totalOrder(ids))
         .slice(0, room)
         .map(({ process, time }, column) => ({
           column,
@@ -133,7 +138,7 @@ function newest(lists: readonly (readonly Item[])[], wanted: number[], count: nu
   };
 }
 
-function broadcastsAt({ options, outputs, received }: NodeView<VectorTypes>, ids: readonly NodeId[]): Item[] {
+export function broadcastsAt({ options, outputs, received }: NodeView<VectorTypes>, ids: readonly NodeId[]): Item[] {
   if (isPlayed(options)) return []; // it takes no part in broadcasts
   const item = (id: string, origin: NodeId) => ({
     text: id,

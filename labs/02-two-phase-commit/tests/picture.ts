@@ -25,13 +25,18 @@ const ACCOUNTS_MAX = 3;
 export const picture: DrawPicture = (nodes, violation) =>
   nodes[0]?.role === 'storage' ? pages(nodes[0], violation) : bank(nodes, violation);
 
-function pages({ node, pages, damage, requests, status }: Storage, violation: DetailedViolation | undefined): Picture {
+/** What was last written successfully to this copy of the page, unless it has gone bad since. */
+export const contentOf = ({ pages, damage }: Storage, page: number, copy: number): string =>
+  damage[copy]?.get(page) ?? JSON.stringify(pages.get(page)?.[copy] ?? null);
+
+function pages(storage: Storage, violation: DetailedViolation | undefined): Picture {
+  const { node, pages, requests, status } = storage;
   const asked = requests.flatMap(({ request }) => ('page' in request ? [request.page] : []));
   const involved = [violation?.details, violation?.absent?.pattern].flatMap<number>((it) => Object(it).page ?? []);
   const shown = last([...pages.keys(), ...asked, ...involved], PAGES_MAX).sort((a, b) => a - b);
   const lost = status?.lost ?? [];
   const boxes = shown.flatMap((page, i) => {
-    const texts = [0, 1].map((copy) => damage[copy]?.get(page) ?? JSON.stringify(pages.get(page)?.[copy] ?? null));
+    const texts = [0, 1].map((copy) => contentOf(storage, page, copy));
     const colour = lost.includes(page) || texts.includes('bad') ? 'bad' : 'good';
     return texts.map(
       (text, copy): Box => ({
@@ -106,7 +111,7 @@ const omission = (shown: number, all: number, what: string) =>
 /** The last `most` distinct values. */
 const last = <T>(values: readonly T[], most: number): T[] => [...new Set([...values].reverse())].slice(0, most);
 
-const inDoubt = (process: Process): Tx[] =>
+export const inDoubt = (process: Process): Tx[] =>
   Object.keys(process.status?.tx ?? {}).filter((tx) => stateOf(process, tx) === 'prepared');
 
 /** If there are too many accounts to show, those that the violation involves come first, then the locked ones. */

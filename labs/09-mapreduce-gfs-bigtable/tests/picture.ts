@@ -27,7 +27,7 @@ const brief = (text: string) => (text.length > 10 ? `${text.slice(0, 9)}…` : t
 const hasBox = (rows: readonly PictureRow[], fits: (box: Box) => unknown) => rows.some(({ boxes }) => boxes.some(fits));
 const isDashed = ({ isTentative }: Box) => isTentative;
 
-function filesIn(nodes: readonly (NodeView<JobTypes> | NodeView<TabletTypes>)[]): Files {
+export function filesIn(nodes: readonly (NodeView<JobTypes> | NodeView<TabletTypes>)[]): Files {
   const files: Files = [];
   for (const { value } of nodes.find(({ role }) => role === 'fileSystem')?.outputs ?? [])
     if (isChange(value)) applyChange(files, value);
@@ -35,7 +35,7 @@ function filesIn(nodes: readonly (NodeView<JobTypes> | NodeView<TabletTypes>)[])
 }
 
 /** An execution lasts until its result arrives, or else until the last sign of life before it was cancelled. */
-function executionsOf({ outputs, requests, sent, boot: current, isUp }: NodeView<JobTypes>, now: number) {
+export function executionsOf({ outputs, requests, sent, boot: current, isUp }: NodeView<JobTypes>, now: number) {
   const calls = outputs.flatMap(({ value, ...when }) => ('index' in value ? { ...when, ...value } : []));
   return calls.map(({ type, index, at, boot }, i) => {
     const next = calls[i + 1]?.at ?? Infinity;
@@ -122,35 +122,44 @@ function timeline(nodes: readonly NodeView<JobTypes>[], violation: DetailedViola
   };
 }
 
-function replicas(nodes: readonly NodeView<GfsTypes>[], violation: DetailedViolation | undefined): Picture {
+/** A chunkserver's standing, according to the leases that the master has sent. False if it is an ordinary replica. */
+export function standingOf(view: NodeView<GfsTypes>, nodes: readonly NodeView<GfsTypes>[]): string | false {
+  const { node, status, options, isUp, received, boot } = view;
+  const version = status?.version ?? 0;
   const leases = nodes.flatMap(({ sent }) =>
     sent.flatMap(({ to, at, message }) => ('secondaries' in message ? { to, at, ...message } : [])),
   );
   const now = nowIn(nodes);
+  // Two leases may overlap, and then the picture must show both.
+  const own = leases.filter((it) => it.to === node && it.version === version);
+  const arrivalsOf = ({ at, sentAt }: (typeof own)[number]) =>
+    received.filter(
+      ({ message: it, ...when }) =>
+        when.at >= at && it.type === 'lease' && it.version === version && it.sentAt === sentAt,
+    );
+  const running = own.filter(({ at }) => isUp && now - at <= toMicros(options.lease));
+  const isPrimary = running.flatMap(arrivalsOf).some((it) => it.boot === boot);
+  const isUnaware = running.length > 0 && running.flatMap(arrivalsOf).length === 0;
+  const isStale = version < (leases.at(-1)?.version ?? 0);
+  return (
+    (isPrimary && 'primary') ||
+    (isStale && 'stale') ||
+    (isUnaware && 'lease not received') ||
+    (own.some((it) => arrivalsOf(it).length > 0) && 'former primary')
+  );
+}
+
+function replicas(nodes: readonly NodeView<GfsTypes>[], violation: DetailedViolation | undefined): Picture {
   const acknowledged = nodes.flatMap(({ outputs }) => outputs.flatMap(({ value }) => ('offset' in value ? value : [])));
   const length = Math.max(1, ...nodes.map(({ status }) => status?.records.length ?? 0));
   const { id, offset } = recordIn(violation);
   const named = offset ?? acknowledged.find((it) => it.id === id)?.offset ?? Infinity;
   const first = Math.min(named, Math.max(0, length - OFFSETS));
-  const rows = nodes.map(({ node, status, options, isUp, received, boot }): PictureRow => {
+  const rows = nodes.map((view): PictureRow => {
+    const { node, status } = view;
     if (status === null) return { node, summary: '', boxes: [] };
     const { version, records } = status;
-    // Two leases may overlap, and then the picture must show both.
-    const own = leases.filter((it) => it.to === node && it.version === version);
-    const arrivalsOf = ({ at, sentAt }: (typeof own)[number]) =>
-      received.filter(
-        ({ message: it, ...when }) =>
-          when.at >= at && it.type === 'lease' && it.version === version && it.sentAt === sentAt,
-      );
-    const running = own.filter(({ at }) => isUp && now - at <= toMicros(options.lease));
-    const isPrimary = running.flatMap(arrivalsOf).some((it) => it.boot === boot);
-    const isUnaware = running.length > 0 && running.flatMap(arrivalsOf).length === 0;
-    const isStale = version < (leases.at(-1)?.version ?? 0);
-    const state =
-      (isPrimary && 'primary') ||
-      (isStale && 'stale') ||
-      (isUnaware && 'lease not received') ||
-      (own.some((it) => arrivalsOf(it).length > 0) && 'former primary');
+    const state = standingOf(view, nodes);
     const boxes = records.slice(first, first + OFFSETS).map((record, column): Box => {
       const isAcknowledged = acknowledged.some((it) => it.id === record?.id && it.offset === first + column);
       const look = isAcknowledged ? ({ colour: 'good' } as const) : { isTentative: true };
@@ -162,7 +171,7 @@ function replicas(nodes: readonly NodeView<GfsTypes>[], violation: DetailedViola
       summary,
       boxes,
       ...(version > 0 && { badge: `${version}`, colour: version }),
-      isHighlighted: isPrimary,
+      isHighlighted: state === 'primary',
     };
   });
   return {
@@ -180,7 +189,7 @@ function replicas(nodes: readonly NodeView<GfsTypes>[], violation: DetailedViola
 }
 
 /** If they do not all fit, it keeps the newest of those that the violation is about. */
-function showEntries(records: readonly FileRecord[], isNamed: (entry: Entry) => boolean): string {
+export function showEntries(records: readonly FileRecord[], isNamed = (_entry: Entry) => false): string {
   const entries = records.filter((it): it is Entry => 'row' in it);
   const cellOf = (it: Entry) => brief(it.row) + (it.type === 'put' && isNamed(it) ? `.${brief(it.column)}` : '');
   const show = (it: Entry) => (it.type === 'put' ? `${cellOf(it)}=${brief(it.value)}` : `×${cellOf(it)}`);

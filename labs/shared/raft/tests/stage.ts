@@ -1,5 +1,8 @@
 /** The words for Raft on the stage, in labs 05 to 07. A program may store anything, so nothing here trusts its disk. */
 import {
+  asRaw,
+  asSeats,
+  asTerm,
   type Json,
   type NodeId,
   type NodeView,
@@ -45,11 +48,10 @@ function role(view: NodeView): StageRole {
   return word === 'candidate' || word === 'pre-candidate' ? { word, authority: 'bids' } : { word };
 }
 
-const termOf = (term: Json | undefined): StageValue =>
-  typeof term === 'number' ? { kind: 'term', number: term } : (JSON.stringify(term) ?? 'nothing');
+const termOf = (term: Json | undefined): StageValue => asTerm(term) ?? (term === undefined ? 'nothing' : asRaw(term));
 
 const voteOf = (vote: Json | undefined): string =>
-  typeof vote === 'string' ? vote : vote === null ? 'nobody' : (JSON.stringify(vote) ?? 'nothing');
+  typeof vote === 'string' ? vote : vote === null ? 'nobody' : vote === undefined ? 'nothing' : asRaw(vote);
 
 /** A server that has stored nothing starts in term 0 with no vote, so that much agrees with its disk. */
 function termAndVote({ status, stored, isUp }: NodeView): StageField[] {
@@ -85,7 +87,7 @@ function supportersOf(view: View): NodeId[] {
       : message.type === 'voteReply' && message.granted && message.term === term,
   );
   const own = isPreVote || votedFor === view.node ? [view.node] : [];
-  return [...new Set([...own, ...replies.map(({ from }) => from)])];
+  return [...own, ...replies.map(({ from }) => from)];
 }
 
 /** One row of seats for each majority that the server needs. `everyone`: the voters before lab 07. */
@@ -94,7 +96,10 @@ function votes(view: View, everyone: readonly NodeId[]): StageField[] {
   const supporters = supportersOf(view);
   const seats = (label: string, voters: readonly NodeId[]): StageField => ({
     label,
-    memory: { kind: 'seats', filled: supporters.filter((it) => voters.includes(it)), needed: majorityOf(voters) },
+    memory: asSeats(
+      supporters.filter((it) => voters.includes(it)),
+      majorityOf(voters),
+    ),
   });
   const label = role === 'preCandidate' ? 'pre-votes' : 'votes';
   if (configuration === undefined) return [seats(label, everyone)];
