@@ -1,6 +1,7 @@
 import { type NodeId, property, Violation } from '#course';
 import type { ChapterChallenge } from '#figure';
 import { AcknowledgingReplica, Caller, type Done, WriteAllServer } from './registers.ts';
+import { stage } from './stage.ts';
 
 /** A replica answers a read at once, so a read that is answered later also began later. */
 const neverGoesBack = property<{ sawWrite: NodeId | null }>({
@@ -56,6 +57,7 @@ export const challenges: ChapterChallenge[] = [
       { id: 'b', role: 'replica' },
     ],
     network: 'fifo',
+    stage,
     requests: [
       { at: 0, node: 'c', request: { type: 'write', id: 'c1', key: 'x', value: 7 } },
       { at: 0, node: 'a', request: { type: 'read', id: 'a1', key: 'x' } },

@@ -1,5 +1,6 @@
 import type { ChapterChallenge } from '#figure';
 import { atMostOnce, ResendingClient, Server } from './rpc.ts';
+import { stage } from './stage.ts';
 
 export const challenges: ChapterChallenge[] = [
   {
@@ -30,6 +31,7 @@ export const challenges: ChapterChallenge[] = [
       { id: 's', role: 'server' },
     ],
     network: 'set',
+    stage,
     requests: [{ at: 0, node: 'c', request: { type: 'pay' } }],
     crashes: { most: 1, among: ['s'] },
     goal: atMostOnce,

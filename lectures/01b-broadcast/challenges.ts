@@ -2,6 +2,7 @@ import type { ChapterChallenge } from '#figure';
 import { Branch } from './bank.ts';
 import { noMoneyCreated, totalOrder } from './rules.ts';
 import { Sequenced } from './sequencer.ts';
+import { bankStage, sequencerStage } from './stage.ts';
 
 export const challenges: ChapterChallenge[] = [
   {
@@ -26,6 +27,7 @@ export const challenges: ChapterChallenge[] = [
       'A handover must stop the old sequencer from getting anything more delivered, and settle what it has already ' +
       'ordered. That takes consensus, such as Paxos or Raft.',
     roles: { process: Sequenced },
+    stage: sequencerStage,
     nodes: ['p1', 'p2', 'p3'].map((id) => ({ id, role: 'process' })),
     network: 'fifo',
     requests: [
@@ -56,6 +58,7 @@ export const challenges: ChapterChallenge[] = [
       'marker separates earlier messages from later ones only if none can change places with it.',
     fix: 'Use links that keep messages in order, as TCP does. The algorithm assumes them.',
     roles: { branch: Branch },
+    stage: bankStage,
     nodes: ['p1', 'p2'].map((id) => ({ id, role: 'branch' })),
     network: 'multiset',
     requests: [

@@ -1,6 +1,7 @@
 import type { ChapterChallenge } from '#figure';
 import { noStaleRead } from './safety.ts';
 import { Server } from './server.ts';
+import { stage } from './stage.ts';
 
 export const challenges: ChapterChallenge[] = [
   {
@@ -28,6 +29,7 @@ export const challenges: ChapterChallenge[] = [
     roles: { server: Server },
     nodes: ['s1', 's2', 's3'].map((id) => ({ id, role: 'server' })),
     network: 'multiset',
+    stage,
     partition: [['s1'], ['s2']],
     requests: [
       { at: 0, node: 's1', request: { type: 'read', client: 'ann' } },

@@ -1,6 +1,7 @@
 import { type ChapterChallenge, Node, type NodeId } from '#figure';
 import { QUORUM } from './pbft.ts';
 import { agreement } from './rules.ts';
+import { stage } from './stage.ts';
 
 type Message = { type: 'pre-prepare' | 'prepare'; value: string };
 
@@ -61,6 +62,7 @@ export const challenges: ChapterChallenge[] = [
     roles: { faulty: FaultyPrimary, backup: Backup },
     nodes: [{ id: PRIMARY, role: 'faulty' }, ...backups.map((id) => ({ id, role: 'backup' }))],
     network: 'set',
+    stage,
     goal: agreement,
     caption({ node, status }) {
       if (node === PRIMARY) return 'lying primary';

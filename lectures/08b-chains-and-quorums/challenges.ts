@@ -3,6 +3,7 @@ import { type Json, property, type Ref, Violation } from '#course';
 import type { ChapterChallenge, NodeId } from '#figure';
 import { WritesInOnePhase } from './abd.ts';
 import { write } from './register.ts';
+import { stage } from './stage.ts';
 
 const servers = ['a', 'b', 'c'];
 
@@ -69,6 +70,7 @@ export const challenges: ChapterChallenge[] = [
     roles: { server: WritesInOnePhase },
     nodes: servers.map((id) => ({ id, role: 'server' })),
     network: 'multiset',
+    stage,
     requests: [
       { at: 0, node: 'a', request: write(7) },
       { at: 0, node: 'c', request: write(8) },

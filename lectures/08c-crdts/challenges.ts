@@ -1,6 +1,7 @@
 import type { ChapterChallenge } from '#figure';
 import { strongConvergence } from './rules.ts';
 import { ObservedRemoveSet } from './sets.ts';
+import { stage } from './stage.ts';
 
 export const challenges: ChapterChallenge[] = [
   {
@@ -27,6 +28,7 @@ export const challenges: ChapterChallenge[] = [
     roles: { replica: ObservedRemoveSet },
     nodes: ['a', 'b', 'c'].map((id) => ({ id, role: 'replica' })),
     network: 'fifo',
+    stage,
     requests: [
       { at: 1, node: 'a', request: { type: 'add', value: 'x' } },
       { at: 2, node: 'b', request: { type: 'remove', value: 'x' } },

@@ -68,6 +68,7 @@ const oneTransfer = {
   protocol: lab.commitProtocol,
   nodes: lab.bankOf(accounts.slice(0, 2), lab.delay),
   network: 'set',
+  stage: { timer: () => 'Time out' },
   requests: [firstTransfer],
 } satisfies Partial<Challenge>;
 

@@ -66,6 +66,7 @@ export const killARumour: Challenge = {
   protocol: lab.partC.protocol,
   nodes: lab.sites(threeSites, lab.table1(1, { cycles: 'timer', exchange: 'push-pull' })),
   network: 'set',
+  stage: { timer: () => 'Start a cycle' },
   requests: [firstUpdate],
   prunes: [fewCycles],
   goal: property<Epidemic>({

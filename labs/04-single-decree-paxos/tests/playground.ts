@@ -166,6 +166,7 @@ const withBareMajorities = agents({ proposers: 2 }).map((agent) => {
 const rivals = {
   protocol,
   network: 'set',
+  stage: { timer: () => 'Time out' },
   requests: [requestAt(0, 'p1', propose('x')), requestAt(0, 'p2', propose('y'))],
 } as const;
 

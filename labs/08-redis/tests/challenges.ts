@@ -83,6 +83,7 @@ export const confirmedAndLost: Challenge = {
   nodes: operated,
   layout: besideOperator,
   network: 'multiset',
+  stage: { timer: (name) => (name === 'psync' ? 'Psync again' : 'Time out') },
   prunes: [repeatedPsync, earlyOrder],
   requests: [
     ...[redis.set(1, 'x'), redis.waitCommand(2, 1, PERIOD)].map((request, at) => ({ at, node: 'a', request })),

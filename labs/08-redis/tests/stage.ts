@@ -41,8 +41,6 @@ const showSlots = (slots: Json) =>
 const showName = (name: Json) => (name === null ? 'none' : typeof name === 'string' ? name : undefined);
 const showNumber = (value: Json) => (typeof value === 'number' ? `${value}` : undefined);
 
-export const dataAndOffset = { data: { show: showData }, offset: { show: showNumber } };
-
 const opinions = { up: 'up', sdown: 'SDOWN', odown: 'ODOWN' };
 
 function sentinelFields(view: View): StageField[] {
@@ -59,7 +57,12 @@ function fields(view: View): StageField[] {
   const { role, status } = view;
   if (role === 'scripted') return [];
   if (role === 'sentinel') return sentinelFields(view);
-  if (role === 'server') return namedFields(view, { ...dataAndOffset, replId: { label: 'history', show: showName } });
+  if (role === 'server')
+    return namedFields(view, {
+      data: { show: showData },
+      offset: { show: showNumber },
+      replId: { label: 'history', show: showName },
+    });
   const failed = status?.failed ?? [];
   return [
     ...(failed.length > 0 ? [{ label: 'FAIL', memory: failed.join(' ') }] : []),

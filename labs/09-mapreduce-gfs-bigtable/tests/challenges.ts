@@ -78,6 +78,8 @@ export const challenges: Challenge[] = [
     },
     ...lab.smallTablet({ t1: [put('a', 'x')], t2: [get('a')] }, { t1: 1, t2: 1 }),
     layout: aboveServices,
+    // Chubby names its timer after the lock.
+    stage: { timer: (name) => (name === 'tick' ? 'Time out' : 'Expire the lock') },
     goal: putIsSeen,
   },
 ];

@@ -1,6 +1,6 @@
 /** The challenges of `lockstep play 10`. */
 
-import { type Challenge, typed, Violation } from '#course';
+import { type Challenge, type StageDescription, typed, Violation } from '#course';
 import * as lab from './index.ts';
 
 const { append, get, transaction } = lab;
@@ -34,6 +34,24 @@ const bothCommit = typed<lab.StoreTypes>().milestone({
   what: 'both transactions can still commit, one after the other',
   facts: [{ output: ({ value }) => value.type === 'committed' }, { output: ({ value }) => value.type === 'committed' }],
 });
+
+/** The lab's own description cannot know these messages, because students design theirs. */
+const writeSkewStage: StageDescription = {
+  message({ type, id, results }) {
+    const words: { readonly [type: string]: string } = {
+      execute: `Execute ${id}`,
+      prepare: `Prepare ${id}`,
+      vote: `Vote ${results === null ? 'no' : 'yes'} on ${id}`,
+      commit: `Commit ${id}`,
+      result: `${id} ${results === null ? 'aborted' : 'committed'}`,
+    };
+    return words[type];
+  },
+  request: ({ id }) => `Begin ${id}`,
+  // Each transaction starts with its read.
+  output: ({ type, id, results }) =>
+    type === 'committed' ? `${id} committed, read ${results[0].join(' ') || 'nothing'}` : `${id} ${type}`,
+};
 
 const writeSkew: Challenge = {
   id: 'write-skew',
@@ -69,6 +87,7 @@ const writeSkew: Challenge = {
   },
   nodes: lab.storeNodes(lab.storeOptions({ a: 'g1', b: 'g2' }, 2), ['c1', 'c2'], false),
   network: 'set',
+  stage: writeSkewStage,
   requests: [
     { at: 1, node: 'c1', request: transaction(1, [get('a/x'), append('b/x')]) },
     { at: 2, node: 'c2', request: transaction(2, [get('b/x'), append('a/x')]) },

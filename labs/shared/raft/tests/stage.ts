@@ -111,10 +111,12 @@ function votes(view: View, everyone: readonly NodeId[]): StageField[] {
 function logField(view: NodeView): StageField {
   const log = logOf(view);
   const { entries, first, snapshot, commit } = log;
+  // Lab 05's elections look only at the terms.
+  const hasCommands = fieldsOf(view.status).commitIndex !== undefined;
   const tiles = entries.flatMap((entry, i): Tile[] => {
     const index = first + i;
     if (index <= snapshot) return [];
-    const text = commandOf(fieldsOf(fieldsOf(entry).command));
+    const text = hasCommands ? commandOf(fieldsOf(fieldsOf(entry).command)) : undefined;
     return [{ term: termAt(log, index), text, isCommitted: view.isUp && index <= commit }];
   });
   if (snapshot > 0)
@@ -130,7 +132,7 @@ function votersField(configuration: Json): StageField {
 
 function fields(view: View, nodes: readonly View[]): StageField[] {
   if (view.role === 'played') return [];
-  const { role, commitIndex, configuration } = fieldsOf(view.status);
+  const { role, leader, commitIndex, configuration } = fieldsOf(view.status);
   const isCampaigning = role === 'candidate' || role === 'preCandidate';
   // From lab 06 on, a leader has more to show than how it won.
   const showsVotes = isCampaigning || (role === 'leader' && commitIndex === undefined);
@@ -140,6 +142,7 @@ function fields(view: View, nodes: readonly View[]): StageField[] {
     ...termAndVote(view),
     logField(view),
     ...(showsVotes ? votes(view, everyone) : []),
+    ...(commitIndex === undefined && !showsVotes && leader ? [{ label: 'leader', memory: voteOf(leader) }] : []),
     ...(showsCommit ? [{ label: 'committed', memory: commitIndex === 0 ? 'nothing' : `up to ${commitIndex}` }] : []),
     ...(configuration === undefined ? [] : [votersField(configuration)]),
   ];
