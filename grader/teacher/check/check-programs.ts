@@ -10,7 +10,7 @@ import { cacheKeyOf, codeHash, graderSources, testKeysOf } from '../../grading/l
 import { modulesOf } from '../../grading/loader/hash.ts';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
 import { playgroundEntry } from '../../grading/loader/load-playground.ts';
-import { domainEntry, loadSuite } from '../../grading/loader/load-suite.ts';
+import { domainEntry, loadSuite, stageEntry } from '../../grading/loader/load-suite.ts';
 import { loadMistakes, loadStepEdits, loadVariants } from '../../grading/loader/load-variants.ts';
 import { knownPrograms, type ProgramSource, readProgram } from '../../grading/loader/read-program.ts';
 import { courseRoot } from '../../grading/loader/root.ts';
@@ -173,7 +173,17 @@ function inputsOf(manifest: Manifest): Map<string, string> {
     ['key', cacheKeyOf(manifest)],
     ['claims', JSON.stringify([manifest, claims, alternatives.map(({ id, files, skips }) => [id, files, skips])])],
     ...graderSources(['teacher/check/check-programs.ts']),
-    ...modulesOf([playgroundEntry(lab), domainEntry(lab), flawsEntry(lab), worldsEntry(lab)], manifest, courseRoot),
+    ...modulesOf(
+      [
+        playgroundEntry(lab),
+        stageEntry(lab, courseRoot) ?? [],
+        domainEntry(lab),
+        flawsEntry(lab),
+        worldsEntry(lab),
+      ].flat(),
+      manifest,
+      courseRoot,
+    ),
   ]);
   const sources: ProgramSource[] = [{ kind: 'handed-in' }, ...knownPrograms(lab)];
   if (steps[0] !== undefined) sources.push({ kind: 'before-step', id: steps[0].id });
