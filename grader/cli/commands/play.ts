@@ -24,6 +24,7 @@ import { labOfTranscript, readTranscript, sourceFromLabel } from '../transcript-
 interface View {
   readonly part?: string | undefined;
   readonly challenge?: string | undefined;
+  readonly faults?: boolean | undefined;
 }
 
 export interface PlayArguments extends View {
@@ -109,7 +110,7 @@ async function load(manifest: Manifest, saved: PlayedRun | undefined, isServed: 
 }
 
 /** Throws a UsageError if the lab has no such part or challenge. */
-function fragmentOf({ manifest, playground }: LoadedLab, { part, challenge }: View): string {
+function fragmentOf({ manifest, playground }: LoadedLab, { part, challenge, faults }: View): string {
   const { worlds, challenges } = playground.menu;
   const ids = challenges.map(({ id }) => id);
   const parts = [...new Set(worlds.flatMap((it) => [...it.parts]))].sort();
@@ -120,5 +121,6 @@ function fragmentOf({ manifest, playground }: LoadedLab, { part, challenge }: Vi
     );
   if (part !== undefined && !parts.includes(part))
     throw new UsageError(`${lab} has no playground for part ${part}. These parts have one: ${parts.join(', ')}.`);
-  return fragmentText({ part, challenge });
+  const required = manifest.parts.flatMap(({ id, bonus }) => (bonus ? [] : id)).join('');
+  return fragmentText(faults ? { faults: part ?? required } : { part, challenge });
 }

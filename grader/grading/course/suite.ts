@@ -13,6 +13,7 @@ import type { AnyWorkload, NodePlan, WorldPlan } from '../../engine/simulator/pl
 import { type Instruction, instructionsOf, type Script } from '../../engine/simulator/script.ts';
 import type { FactKind, Facts } from '../../engine/trace/facts.ts';
 import type { DrawPicture } from '../../engine/trace/picture.ts';
+import type { StageDescription } from '../../engine/trace/stage.ts';
 import type { Description } from '../../engine/trace/violation-data.ts';
 import type { Liberty } from './liberty.ts';
 import { referenceName } from './manifest.ts';
@@ -290,8 +291,9 @@ export interface Suite {
   readonly hidden: readonly Test[];
   /** From the lab's `tests/steps/index.ts`, in the order of the lesson. */
   readonly stepChecks?: readonly StepCheck[];
-  /** From the lab's `tests/picture.ts`. No verdict depends on it, so it is not part of the suite's hash. */
+  /** From the lab's `tests/picture.ts` and `tests/stage.ts`. No verdict depends on them, so the hash omits them. */
   readonly picture?: DrawPicture | undefined;
+  readonly stage?: StageDescription | undefined;
 }
 
 export const allTests = (suite: Suite): readonly Test[] => [...suite.public, ...suite.hidden];

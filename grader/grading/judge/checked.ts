@@ -7,21 +7,34 @@ import { type Static, type TProperties, type TSchema, Type } from '@sinclair/typ
 import { Check } from '@sinclair/typebox/value';
 import type * as contract from '#contract';
 import type { Action as EngineAction } from '../../engine/simulator/actions.ts';
+import { FIELDS_MAX, OUTPUTS_MAX, SEATS_MAX, TILES_MAX } from '../../engine/trace/describe-stage.ts';
 import type {
   NodeError as EngineNodeError,
   Note as EngineNote,
   TraceEvent as EngineTraceEvent,
 } from '../../engine/trace/events.ts';
 import type { Picture as EnginePicture } from '../../engine/trace/picture.ts';
+import type { NodeState as EngineNodeState, Phrase as EnginePhrase } from '../../engine/trace/stage.ts';
 import type { Choice as EngineChoice } from '../../engine/trace/transcript.ts';
 import type {
   Composite as EngineComposite,
   FieldChange as EngineFieldChange,
   Value as EngineValue,
 } from '../../engine/trace/values.ts';
+import type { Layout as CourseLayout } from '../course/playground.ts';
 import type * as loader from '../loader/program.ts';
 import * as published from './report.ts';
-import { closed, Ids, nullable, oneOf, RanFunction, SliceLine, violationSchema, Where } from './report-schemas.ts';
+import {
+  closed,
+  Ids,
+  nullable,
+  oneOf,
+  RanFunction,
+  SliceLine,
+  type StagedRun,
+  violationSchema,
+  Where,
+} from './report-schemas.ts';
 
 /** `T` without `readonly`, and with its optional properties marked, so that a missing one makes a difference. */
 type Shape<T> = contract.Json extends T
@@ -214,6 +227,54 @@ export const Picture = schemaOf<EnginePicture>()(
   object({ legend: Type.String(), columns: Type.Array(Type.String()), rows: Type.Array(PictureRow) }),
 );
 
+const Tile = object({
+  term: Type.Optional(Type.Number()),
+  text: Type.Optional(Type.String()),
+  isCommitted: Type.Optional(Type.Boolean()),
+});
+
+/** The stage draws something for each item and each seat, so they are bounded. */
+const StageValue = Type.Union([
+  Type.String(),
+  object({ kind: oneOf('term'), number: Type.Number(), text: Type.Optional(Type.String()) }),
+  object({
+    kind: oneOf('seats'),
+    filled: Type.Array(NodeId, { maxItems: SEATS_MAX }),
+    needed: Type.Integer({ minimum: 0, maximum: SEATS_MAX }),
+  }),
+  object({
+    kind: oneOf('tiles'),
+    tiles: Type.Array(Tile, { maxItems: TILES_MAX }),
+    omitted: Type.Optional(Type.Number()),
+  }),
+]);
+
+const StageField = object({ label: Type.String(), memory: Type.Optional(StageValue), disk: Type.Optional(StageValue) });
+
+export const NodeState = schemaOf<EngineNodeState>()(
+  object({
+    id: NodeId,
+    isUp: Type.Boolean(),
+    role: object({ word: Type.String(), authority: Type.Optional(oneOf('holds', 'bids')) }),
+    fields: Type.Array(StageField, { maxItems: FIELDS_MAX }),
+    outputs: Type.Array(Type.String(), { maxItems: OUTPUTS_MAX }),
+  }),
+);
+
+export const Phrase = schemaOf<EnginePhrase>()(object({ words: Type.String(), seal: Type.Optional(Type.Number()) }));
+
+export const Layout = schemaOf<CourseLayout>()(
+  Type.Union([oneOf('ring'), object({ rows: Type.Array(Ids) }), object({ columns: Type.Array(Ids) })]),
+);
+
+const Stage = schemaOf<StagedRun>()(
+  object({
+    layout: Layout,
+    steps: Type.Array(object({ event: Type.Integer(), changed: Type.Array(NodeState) })),
+    phrases: Type.Array(object({ phrase: Phrase, sent: Type.Array(Type.Integer()) })),
+  }),
+);
+
 const when = { at: Type.Number(), after: Type.Optional(Type.Integer()) };
 const messageName = { from: NodeId, to: NodeId, type: Type.String(), nth: Type.Optional(Type.Integer()) };
 
@@ -240,6 +301,7 @@ const PictureAfter = object({ event: Type.Integer(), picture: Picture });
 const run = {
   events: Type.Array(TraceEvent),
   pictures: Type.Optional(Type.Array(PictureAfter)),
+  stage: Type.Optional(Stage),
   call: Type.Optional(
     object({ args: Type.Array(Json), notes: Type.Array(Note), slice: Type.Optional(Type.Array(SliceLine)) }),
   ),

@@ -6,7 +6,9 @@ import type { Cycle } from '../../engine/trace/cycle.ts';
 import type { TraceEvent } from '../../engine/trace/events.ts';
 import type { Picture } from '../../engine/trace/picture.ts';
 import type { Quorums } from '../../engine/trace/quorums.ts';
+import type { NodeState, Phrase } from '../../engine/trace/stage.ts';
 import type { ViolationData } from '../../engine/trace/violation-data.ts';
+import type { Layout } from '../course/playground.ts';
 
 export const closed = { additionalProperties: false };
 export const nullable = <T extends Parameters<typeof Type.Union>[0][number]>(schema: T) =>
@@ -59,6 +61,15 @@ const PictureOfState = Type.Unsafe<Picture>(
 );
 
 const PictureAfter = Type.Object({ event: Type.Integer(), picture: PictureOfState }, closed);
+
+/** A run on the stage. The messages in flight and the cut links follow from its events. */
+export interface StagedRun {
+  readonly layout: Layout;
+  /** For each event that can be shown, in order: the nodes that have changed since the one before. The first has all. */
+  readonly steps: readonly { readonly event: number; readonly changed: readonly NodeState[] }[];
+  /** What the envelopes say. `sent`: the refs of the sends. Any other message is shown by its type. */
+  readonly phrases: readonly { readonly phrase: Phrase; readonly sent: readonly number[] }[];
+}
 
 /** One side of the contradiction, or the event of an exception. */
 const FactText = Type.Object(
@@ -212,12 +223,14 @@ export const Counterexample = Type.Object(
      */
     drawing: Type.Optional(Type.Union([ClientsDrawing, QuorumsDrawing, CycleDrawing])),
     /**
-     * The state of the nodes after each of the last events that changed it, oldest first. See
+     * The last item is the state of the nodes at the end. Only the reports of version 1.0 have others. See
      * `engine/trace/picture.ts`.
      */
     pictures: Type.Optional(Type.Array(PictureAfter)),
     /** The node of the first fact, as it was after that event. Absent if the last picture still shows the same. */
     earlier: Type.Optional(PictureAfter),
+    /** For the stage of the HTML report. Its form may change in any version. */
+    stage: Type.Optional(Type.Unsafe<StagedRun>(Type.Object({}))),
     call: Type.Optional(Call),
     /** A sentence that names the test's unusual values, if the failure goes away with ordinary ones. */
     diagnosis: Type.Optional(Type.String()),
@@ -237,8 +250,17 @@ export const OpenedRun = Type.Object(
     isNamed: Type.Boolean(),
     /** How it ends, in one sentence. */
     ending: Type.String(),
-    ...Type.Pick(Counterexample, ['nodes', 'played', 'isUntimed', 'caveat', 'events', 'pictures', 'call', 'transcript'])
-      .properties,
+    ...Type.Pick(Counterexample, [
+      'nodes',
+      'played',
+      'isUntimed',
+      'caveat',
+      'events',
+      'pictures',
+      'stage',
+      'call',
+      'transcript',
+    ]).properties,
   },
   closed,
 );

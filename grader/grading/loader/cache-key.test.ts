@@ -31,7 +31,7 @@ test.each([
   expect(Object.keys(before).filter((id) => before[id] !== after[id])).toEqual(tests);
 });
 
-test("a lab's key follows the code of its tests and its picture", () => {
+test("a lab's key follows the code of its tests, its picture and its stage", () => {
   const keyWith = (path: string, more: string) => {
     const root = courseOf({ ...split, [path]: `${split[path] ?? ''}\n${more}` });
     return cacheKeyOf(loadManifest(LAB, root), root);
@@ -41,6 +41,7 @@ test("a lab's key follows the code of its tests and its picture", () => {
   expect(keyWith(`labs/${LAB}/one.ts`, 'export const handedIn = 1;')).toBe(key);
   expect(keyWith(`${suite}/helper.ts`, 'export const more = 1;')).not.toBe(key);
   expect(keyWith(`labs/${LAB}/tests/picture.ts`, 'export const picture = 1;')).not.toBe(key);
+  expect(keyWith(`labs/${LAB}/tests/stage.ts`, 'export const stage = 1;')).not.toBe(key);
 });
 
 test("a lab's key follows the versions of the packages that its tests import", () => {

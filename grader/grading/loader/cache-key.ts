@@ -8,7 +8,7 @@ import { listFolder } from './clutter.ts';
 import { importFromCourse } from './course-modules.ts';
 import { hashFiles, modulesOf } from './hash.ts';
 import { codeHashesOf, dependenciesOf } from './imports.ts';
-import { loadSuite, pictureEntry, publicEntry, suiteEntries } from './load-suite.ts';
+import { drawingEntries, loadSuite, publicEntry, suiteEntries } from './load-suite.ts';
 import { courseRoot, kitOf, kitRoot } from './root.ts';
 
 /** Whatever can affect a verdict is one of these files of `grader/`, or is imported by one. */
@@ -34,7 +34,7 @@ export function bundlesKeyOf(bundles: readonly string[], lab: Manifest, root = c
   const hash = createHash('sha256');
   for (const code of bundles) hash.update(code).update('\0');
   // A bundle lacks the files that a test reads at run time.
-  hash.update(hashFiles(modulesWithPicture(suiteEntries(lab.id, root), lab, root)));
+  hash.update(hashFiles(modulesWithDrawings(suiteEntries(lab.id, root), lab, root)));
   // The program is compiled in the main thread, whose code and packages are in neither bundle.
   const sources = JUDGING_GROUPS.flatMap((group) =>
     listFolder(join(kit, 'grader', group), { recursive: true })
@@ -76,12 +76,12 @@ export async function testKeysOf(lab: Manifest, root = courseRoot): Promise<Reco
   return keys;
 }
 
-/** The lab's picture counts too, because counterexamples contain pictures. */
-const modulesWithPicture = (entries: readonly string[], lab: Manifest, root: string) =>
-  modulesOf(entries.concat(pictureEntry(lab.id, root) ?? []), lab, root);
+/** The lab's picture and its words for the stage count too, because counterexamples contain what they draw. */
+const modulesWithDrawings = (entries: readonly string[], lab: Manifest, root: string) =>
+  modulesOf([...entries, ...drawingEntries(lab.id, root)], lab, root);
 
 function keyOf(grader: string, entries: readonly string[], lab: Manifest, root: string): string {
-  const modules = modulesWithPicture(entries, lab, root);
+  const modules = modulesWithDrawings(entries, lab, root);
   const { packages } = dependenciesOf(modules.keys(), (path) => modules.get(path));
   return codeHash(new Map([...modules, ...versionsOf(packages, kitOf(root)), ['grader', grader]]));
 }

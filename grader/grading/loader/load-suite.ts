@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { DrawPicture } from '../../engine/trace/picture.ts';
+import type { StageDescription } from '../../engine/trace/stage.ts';
 import type { Domain } from '../course/domain.ts';
 import { CourseError } from '../course/errors.ts';
 import type { Features } from '../course/features.ts';
@@ -37,16 +38,22 @@ export const pictureEntry = (lab: string, root: string): string | undefined =>
 export const stageEntry = (lab: string, root: string): string | undefined =>
   ifInCourse(`labs/${lab}/tests/stage.ts`, root);
 
+/** The modules that say how to draw the lab's runs. Counterexamples depend on them, but verdicts do not. */
+export const drawingEntries = (lab: string, root: string): string[] =>
+  [pictureEntry(lab, root) ?? [], stageEntry(lab, root) ?? []].flat();
+
 /** Source code that declares the lab's `suite`, for a bundle whose imports are resolved from the course's root. */
-export function suiteSource(lab: string, { hasHiddenTests = true, hasPicture = true } = {}): string {
+export function suiteSource(lab: string, { hasHiddenTests = true, canDraw = true } = {}): string {
   const hidden = hasHiddenTests ? hiddenEntry(lab, courseRoot) : undefined;
   const steps = stepsEntry(lab, courseRoot);
-  const picture = hasPicture ? pictureEntry(lab, courseRoot) : undefined;
+  const picture = canDraw ? pictureEntry(lab, courseRoot) : undefined;
+  const stage = canDraw ? stageEntry(lab, courseRoot) : undefined;
   return `import { publicTests } from './${publicEntry(lab)}';
 ${hidden === undefined ? 'const hiddenTests = [];' : `import { hiddenTests } from './${hidden}';`}
 ${steps === undefined ? 'const stepChecks = [];' : `import { stepChecks } from './${steps}';`}
 ${picture === undefined ? 'const picture = undefined;' : `import { picture } from './${picture}';`}
-const suite = { lab: '${lab}', public: publicTests, hidden: hiddenTests, stepChecks, picture };`;
+${stage === undefined ? 'const stage = undefined;' : `import { stage } from './${stage}';`}
+const suite = { lab: '${lab}', public: publicTests, hidden: hiddenTests, stepChecks, picture, stage };`;
 }
 
 /** Checks only that each entry has an id, by which `validateSuite` can name it. */
@@ -60,7 +67,7 @@ function listIn<T>(module: Exports | undefined, path: string, name: string): rea
 
 /** Path → exports. They are in one bundle, because the domain inspects the objects that the tests make. */
 async function importTests(lab: string, root: string): Promise<Map<string, Exports | undefined>> {
-  const paths = [...suiteEntries(lab, root), pictureEntry(lab, root) ?? [], ifInCourse(domainEntry(lab), root) ?? []]
+  const paths = [...suiteEntries(lab, root), ...drawingEntries(lab, root), ifInCourse(domainEntry(lab), root) ?? []]
     .flat()
     .filter((path) => existsSync(join(root, path)));
   const modules = await importFromCourse(paths, root);
@@ -73,7 +80,8 @@ export async function loadSuite(lab: string, root: string = courseRoot): Promise
   if (!existsSync(join(root, publicEntry(lab))))
     throw new CourseError(`${publicEntry(lab)} is missing: it must export \`publicTests\`.`);
   const picturePath = pictureEntry(lab, root);
-  const paths = suiteEntries(lab, root).concat(picturePath ?? []);
+  const stagePath = stageEntry(lab, root);
+  const paths = [...suiteEntries(lab, root), ...drawingEntries(lab, root)];
   const missing = paths.find((path) => !existsSync(join(root, path)));
   if (missing !== undefined)
     throw new CourseError(
@@ -86,12 +94,16 @@ export async function loadSuite(lab: string, root: string = courseRoot): Promise
   const picture = picturePath && modules.get(picturePath)?.picture;
   if (picturePath !== undefined && typeof picture !== 'function')
     throw new CourseError(`${picturePath} must export a function \`picture\`.`);
+  const stage = stagePath && modules.get(stagePath)?.stage;
+  if (stagePath !== undefined && (typeof stage !== 'object' || stage === null))
+    throw new CourseError(`${stagePath} must export an object \`stage\`.`);
   const suite: Suite = {
     lab,
     public: list<Test>(publicEntry(lab), 'publicTests'),
     hidden: list<Test>(hiddenEntry(lab, root), 'hiddenTests'),
     stepChecks: list<StepCheck>(stepsEntry(lab, root), 'stepChecks'),
-    picture: picture as DrawPicture | undefined, // checked above
+    picture: picture as DrawPicture | undefined, // both are checked above
+    stage: stage as StageDescription | undefined,
   };
   validateSuite(suite, manifest, { drawsWorlds: true });
   return suite;

@@ -1,6 +1,6 @@
 /** The message for a finished part or lab: what the program can do now, and what comes next. */
 import type { Manifest } from '../../grading/course/manifest.ts';
-import { shortLab } from './commands.ts';
+import { playCommand, shortLab } from './commands.ts';
 import { hang } from './layout.ts';
 import { type Style, sanitised } from './style.ts';
 
@@ -33,10 +33,13 @@ export function milestoneLines({ lab, fresh, done, nextLab }: Milestone, style: 
   const lines = parts.flatMap(({ id, achievement = '' }) =>
     say(mark, `Part ${id} is done. ${achievement}`).map(ink.green),
   );
-  if (howTo.play) lines.push(...say('  ', `See it work: ${howTo.play}`));
   const left = lab.parts.filter(({ id }) => !done.includes(id));
   const next = left.find(({ bonus }) => !bonus);
-  if (next !== undefined) return [...lines, ...say('  ', `Next: part ${next.id}, ${sentence(next.title)}`)];
+  if (next !== undefined) {
+    const play = howTo.play ? say('  ', `See it work: ${howTo.play}`) : [];
+    return [...lines, ...play, ...say('  ', `Next: part ${next.id}, ${sentence(next.title)}`)];
+  }
+  const finale = say('  ', `Watch it run under faults: ${playCommand(lab.id)} --faults`);
   const stars = unicode ? '★ ★ ★' : '* * *';
   const bonus =
     left[0] === undefined ? [] : say('  ', `For bonus points: part ${left[0].id}, ${sentence(left[0].title)}`);
@@ -47,5 +50,5 @@ export function milestoneLines({ lab, fresh, done, nextLab }: Milestone, style: 
   const whole = say(`${stars} `, `Lab ${shortLab(lab.id)} is complete. Well done!`).map((line) =>
     ink.bold(ink.green(line)),
   );
-  return [...lines, ...whole, ...bonus, ...say('  ', then)];
+  return [...lines, ...whole, ...finale, ...bonus, ...say('  ', then)];
 }

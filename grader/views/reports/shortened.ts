@@ -86,6 +86,8 @@ class Shortener {
     if (pictures !== undefined) short.pictures = this.list(pictures.toReversed(), `${path}/pictures`).reverse();
     if (transcript !== null && !this.fits(transcript.base64, `${path}/transcript/base64`))
       short.transcript = { ...transcript, base64: '' };
+    // The messages on the stage follow from the events, so it needs all of them.
+    if (short.events.length < events.length) delete short.stage;
     const fields: Partial<Pick<Counterexample, (typeof indivisible)[number]>> = short;
     for (const key of indivisible)
       if (fields[key] !== undefined && !this.fits(fields[key], `${path}/${key}`)) delete fields[key];
@@ -122,4 +124,4 @@ class Shortener {
 }
 
 /** The optional fields of a run that are kept whole or not at all. */
-const indivisible = ['violation', 'drawing', 'call', 'wait', 'needed', 'earlier'] as const;
+const indivisible = ['violation', 'drawing', 'call', 'wait', 'needed', 'earlier', 'stage'] as const;

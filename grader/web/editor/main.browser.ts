@@ -95,13 +95,11 @@ const page = new LabPage(data, {
   },
   shareReport,
   shareRun: (run, position) => shareView({ kind: 'playground', run, position }, playgroundFiles ?? work.files),
-  linkOnwards(progress) {
-    if (isShared || !summaryAfter(progress).isFinished) return undefined;
-    const { nextLab, site } = data;
-    return nextLab === undefined
-      ? html`<a class="button" href="${site}index.html">See all labs</a>`
-      : html`<a class="button primary" href="./${nextLab}.html">Go on to ${labName(nextLab)}</a>`;
-  },
+  isFinished: (progress) => !isShared && summaryAfter(progress).isFinished,
+  linkOnwards:
+    data.nextLab === undefined
+      ? html`<a class="button" href="${data.site}index.html">See all labs</a>`
+      : html`<a class="button primary" href="./${data.nextLab}.html">Go on to ${labName(data.nextLab)}</a>`,
 });
 
 const code = new CodePane(

@@ -21,7 +21,7 @@ import { ReportView } from '../report/report-view.browser.ts';
 import { prose } from '../report/words.browser.ts';
 import type { LessonCommand } from './commands.ts';
 import { addressOf, Lesson } from './lesson.browser.ts';
-import { type LessonData, OVERVIEW, WHOLE } from './lesson-data.ts';
+import { ENDING, type LessonData, OVERVIEW, WHOLE } from './lesson-data.ts';
 import { LessonText } from './lesson-text.browser.ts';
 import type { Files, LabPageData, Outcome, Request, TestsDone } from './page-data.ts';
 import { failedBeforeIn, type LessonProgress, progressAfter } from './progress.ts';
@@ -54,8 +54,10 @@ export interface Workspace extends CodeView, Pick<PlaygroundOptions, 'code' | 'g
   onResults?(outcome: Graded, request: Request, progress: LessonProgress): void;
   /** Offers to show the report's run to somebody else. */
   readonly shareReport?: () => void;
-  /** A template for a link to what comes after this lab. Undefined unless the lab is finished. */
-  linkOnwards?(progress: LessonProgress): unknown;
+  /** Whether every part that the student has to do is done. */
+  isFinished(progress: LessonProgress): boolean;
+  /** A template for a link to what comes after this lab, once it is finished. */
+  readonly linkOnwards?: unknown;
   /** What to say until there is a report. */
   readonly welcome: string;
 }
@@ -90,6 +92,7 @@ export class LabPage {
   /** The report was restored from a visit at which the tests were different. */
   private hasOldTests = false;
   private hasPlayed = false;
+  private hasShownFinale = false;
   /** See `revealFailure`. */
   private isFailureUnseen = false;
   /** The lesson is turning by itself, and the student has typed since the grading began, so the code must stay. */
@@ -158,6 +161,7 @@ export class LabPage {
         if (!this.isTyping) this.turnToCode();
         this.markCode();
         this.workspace.onStep?.(screen);
+        if (screen === ENDING) this.offerFinale();
       },
     });
     this.progress = this.report ? progressAfter(progress, this.report, this.lesson.steps) : progress;
@@ -212,11 +216,13 @@ export class LabPage {
     this.failure = undefined;
     this.editsGraded = edits;
     this.hasOldTests = false;
+    const wasUnfinished = this.report !== undefined && !this.workspace.isFinished(this.progress);
     this.accept(outcome, asked);
     this.workspace.onResults?.(outcome, asked, this.progress);
     this.draw();
     if (request.show === undefined && this.finished.length > 0) this.panes.element('results').scrollTo(0, 0);
     if (queued !== undefined) this.showRun(queued);
+    else if (wasUnfinished) this.offerFinale();
     return outcome.report;
   }
 
@@ -293,6 +299,25 @@ export class LabPage {
     this.hasPlayed ||= start !== undefined;
     this.panes.show('playground');
     start?.(this.playground);
+  }
+
+  /**
+   * A finished lab ends with its cluster running. That happens by itself only once, and only if it takes nothing away:
+   * not while the student types or plays, and not in front of the lesson on a phone.
+   */
+  private offerFinale(): void {
+    const isBusy = this.staleness !== undefined || this.panes.selected.includes('playground');
+    if (this.hasShownFinale || isBusy || this.playground === undefined || this.report === undefined) return;
+    if (!this.workspace.isFinished(this.progress)) return;
+    this.hasShownFinale = true;
+    this.hasPlayed = true;
+    this.panes.prepare('playground');
+    this.playground.start({ faults: this.partsDone });
+  }
+
+  /** "ABC" */
+  private get partsDone(): string {
+    return this.data.manifest.parts.flatMap(({ id }) => (this.progress.done.includes(id) ? id : [])).join('');
   }
 
   /** Looking at a run must not cancel a grading that the student has asked for, so it waits for that. */
@@ -430,8 +455,11 @@ export class LabPage {
   }
 
   private finishedCard() {
-    const link = this.workspace.linkOnwards?.(this.progress);
-    return link === undefined ? nothing : html`<p class="card won"><b>You have finished this lab.</b> ${link}</p>`;
+    if (!this.workspace.isFinished(this.progress)) return nothing;
+    const play = () => this.play((playground) => playground.start({ faults: this.partsDone }));
+    const watch = html`<button type="button" @click=${play}>Watch it run under faults</button>`;
+    return html`<p class="card won finished"><b>You have finished this lab.</b>
+      ${this.playground ? watch : nothing} ${this.workspace.linkOnwards}</p>`;
   }
 
   /** What the Results pane says above the report. */
@@ -484,6 +512,6 @@ export class LabPage {
           <button type="button" title="Use every seed and schedule, as your teacher's grading does"
             @click=${() => this.gradeAndShow({ isFull: true })}>Full run</button>`;
     return html`<p role="status" data-standing=${standing} tabindex="0">${prose(text)}</p>${actions}
-      ${this.workspace.linkOnwards?.(this.progress)}`;
+      ${this.workspace.isFinished(this.progress) ? this.workspace.linkOnwards : nothing}`;
   }
 }

@@ -32,6 +32,8 @@ export interface Fragment {
   /** Without a topic, the playground opens a world for this part, or this challenge. */
   readonly part?: string | undefined;
   readonly challenge?: string | undefined;
+  /** Instead, it runs one of the worlds for these parts under random faults: "ABC". */
+  readonly faults?: string | undefined;
   /** A screen of the lesson, to show beside the code. */
   readonly step?: string | undefined;
 }

@@ -1,5 +1,6 @@
 /** The script of a lab's page on the student's own machine. */
 import { unpoolBaselines } from '../../grading/work/text-pool.ts';
+import { isLabDone } from '../../views/reports/milestone.ts';
 import { pageData } from '../page/panes.browser.ts';
 import { ListingPane } from '../report/listing-pane.browser.ts';
 import { LabPage } from './lab-page.browser.ts';
@@ -31,6 +32,7 @@ const page = new LabPage(data, {
     const outcome: ServedOutcome = await response.json();
     return outcome.kind === 'graded' ? { ...outcome, baselines: unpoolBaselines(outcome.baselines) } : outcome;
   },
+  isFinished: ({ done }) => isLabDone(data.manifest, done),
   files: () => files,
   reveal: ({ file, line }) => code.turnTo(file, line),
   turnTo: (file, line) => code.turnTo(file, line),

@@ -47,6 +47,7 @@ const Count = Type.Integer({ minimum: 0 });
 const FrameNode = object({
   id: NodeId,
   isUp: Type.Boolean(),
+  state: checked.NodeState,
   hasStarted: Type.Boolean(),
   isPaused: Type.Boolean(),
   /** Messages, requests and timers that are waiting for it to resume. */
@@ -54,10 +55,8 @@ const FrameNode = object({
   status: Type.String(),
   /** Its own fields, now and before the latest event. Absent if it is down, or does not run the student's code. */
   fields: optional(object({ now: checked.Composite, before: checked.Composite })),
-  /** Earliest first. `due` is undefined if the timer fires only by hand. */
-  timers: list(object({ name: Type.String(), ms: Type.Number(), due: optional(Time) })),
-  /** The latest output of each of a few types, if it is recent. */
-  outputs: list(object({ at: Time, text: Type.String() })),
+  /** Earliest first. `label` is for its button. `due` is undefined if the timer fires only by hand. */
+  timers: list(object({ name: Type.String(), label: Type.String(), ms: Type.Number(), due: optional(Time) })),
   /** The labels of the requests that it can be sent. */
   buttons: list(Type.String()),
   /** A request as JSON, to edit. */
@@ -69,18 +68,21 @@ export type FrameNode = Static<typeof FrameNode>;
 const Mark = object({ label: Type.String(), colour: Count });
 export type Mark = Static<typeof Mark>;
 
-const FrameMessage = object({
+const envelope = {
   /** Stays the same while the message is in flight. */
   key: Type.String(),
   from: NodeId,
   to: NodeId,
+  phrase: checked.Phrase,
+  raw: Type.String(),
+};
+
+const FrameMessage = object({
+  ...envelope,
   type: Type.String(),
   nth: Count,
-  text: Type.String(),
-  left: Time,
   /** Undefined while a test's schedule holds it back. */
   arrives: optional(Time),
-  mark: Mark,
 });
 export type FrameMessage = Static<typeof FrameMessage>;
 
@@ -102,14 +104,17 @@ const Ending = Type.Union([
     kind: Type.Literal('failed'),
     /** `events` has only the last event. */
     counterexample: checked.Counterexample,
+    /** The nodes and the messages that the violation points to. */
+    blame: object({
+      nodes: list(NodeId, NODES_MAX),
+      messages: list(object({ ...envelope, note: Type.String() }), MESSAGES_MAX),
+    }),
     /** What the JavaScript engine says about an exception. */
     engineNote: optional(Type.String()),
   }),
   object({ kind: Type.Union([Type.Literal('finished'), Type.Literal('too-long')]) }),
 ]);
 export type Ending = Static<typeof Ending>;
-
-const Groups = list(list(NodeId, NODES_MAX), NODES_MAX);
 
 export const Frame = object({
   at: Time,
@@ -132,17 +137,18 @@ export const Frame = object({
   isUntimed: Type.Boolean(),
   msPerSecond: Type.Number(),
   rules: list(Type.String()),
-  layout: Type.Union([Type.Literal('ring'), object({ rows: Groups }), object({ columns: Groups })]),
+  layout: checked.Layout,
   nodes: list(FrameNode, NODES_MAX),
   messages: list(FrameMessage, MESSAGES_MAX),
   /** Including those that `messages` leaves out. */
   messageCount: Count,
   cuts: list(Type.Unsafe<readonly [from: string, to: string]>(Type.Tuple([NodeId, NodeId])), NODES_MAX ** 2),
-  picture: checked.Picture,
   /** The latest events that pass the filter, newest first. */
   events: list(FrameEvent, EVENTS_MAX),
   /** The very latest, whether or not it passes. */
   latest: optional(FrameEvent),
+  /** That event as one short sentence, in the words of the stage. */
+  sentence: Type.String(),
   restrictions: list(Restriction),
   /** The kinds of actions so far that the lab's model rules out. */
   outsideModel: list(Type.String()),

@@ -13,6 +13,7 @@ import type { StageDescription } from '../../engine/trace/stage.ts';
 import { Tracer } from '../../engine/tracer/tracer.ts';
 import type { BuiltProgram } from '../../grading/compiler/program.ts';
 import { CourseError } from '../../grading/course/errors.ts';
+import { borrowedLayout, defaultLayout } from '../../grading/course/layout.ts';
 import { backendOf, type WorldTest, worldOf } from '../../grading/course/make-world.ts';
 import {
   type Challenge,
@@ -35,7 +36,6 @@ import { challengeWorld, challengeWorlds, publicChallenge } from './challenge/wo
 import { type Fix, FixedProgram } from './fix/fixed-program.ts';
 import { flawedRunner, type Loader } from './fix/flawed-runner.ts';
 import type { PlayedRun } from './frame.ts';
-import { borrowedLayout, defaultLayout } from './layout.ts';
 import { type LabManifest, Session, type SessionSetup } from './session.ts';
 
 export interface LabDefinitions {
@@ -52,7 +52,13 @@ export interface LabDefinitions {
 
 /** What the page needs for its menu. `test` is the id for a `PlayedRun`. */
 export interface Menu {
-  readonly worlds: readonly { readonly test: string; readonly title: string; readonly parts: string }[];
+  readonly worlds: readonly {
+    readonly test: string;
+    readonly title: string;
+    readonly parts: string;
+    /** It runs by itself, and its model allows crashes or partitions. */
+    readonly suitsFaults: boolean;
+  }[];
   readonly challenges: readonly (ChallengeText & Pick<Challenge, 'id' | 'variant'>)[];
 }
 
@@ -81,7 +87,12 @@ export class PlaygroundLab {
   get menu(): Menu {
     const { worlds, challenges = [] } = this.playground;
     return {
-      worlds: worlds.map(({ id, title, parts }) => ({ test: playTestId(id), title, parts })),
+      worlds: worlds.map(({ id, title, parts, ...world }) => ({
+        test: playTestId(id),
+        title,
+        parts,
+        suitsFaults: suitsFaults(world),
+      })),
       challenges: challenges.map(menuItemOf),
     };
   }
@@ -103,10 +114,10 @@ export class PlaygroundLab {
   open(run: PlayedRun, program: BuiltProgram, { onProgress, isTraced = false }: OpenOptions = {}): Session {
     const found = this.worldTests.find(({ id }) => id === run.test);
     if (found === undefined) throw new CourseError(`This lab has no test or world called "${run.test}".`);
-    const { bounds, picture, manifest } = this.lab;
+    const { bounds, picture, stage, manifest } = this.lab;
     const isScripted = !this.own.includes(found);
     const test = isScripted ? withOnly(found, run.rule ?? null) : found;
-    const common = { test, run, bounds, picture, manifest, isScripted, onProgress };
+    const common = { test, run, bounds, picture, stage, manifest, isScripted, onProgress };
     const { tracer, ...backends } = backendsFor(test, program, bounds, this.load);
     return new Session({ ...common, ...this.controlsOf(test, run), ...backends, ...(isTraced && { tracer }) });
   }
@@ -160,10 +171,10 @@ export class PlaygroundLab {
     const session = this.open({ test: playTestId(example.world), seed: 1, actions: example.actions }, program);
     const panels = example.moments.map(({ at, caption }) => {
       session.reach({ at: at * 1000, taken: example.actions.length });
-      const { picture, ending, skipped } = session.frame();
+      const { ending, skipped } = session.frame();
       if (ending?.kind === 'failed') throw new CourseError(`The example fails: ${ending.counterexample.because}`);
       if (skipped > 0) throw new CourseError(`An action of the example before ${at} ms does nothing.`);
-      return { caption, picture };
+      return { caption, picture: session.picture() };
     });
     return { alt: example.alt, panels };
   }
@@ -187,6 +198,14 @@ export class PlaygroundLab {
     const { outsideModel = [], isSequential = false } = like;
     return { buttons: borrowedButtons(like, nodes), layout: borrowedLayout(like, nodes), outsideModel, isSequential };
   }
+}
+
+function suitsFaults({
+  hasManualTimers,
+  outsideModel = [],
+}: Pick<PlaygroundWorld, 'hasManualTimers' | 'outsideModel'>) {
+  const canCrash = !outsideModel.includes('crash') && !outsideModel.includes('restart');
+  return hasManualTimers !== true && (canCrash || !outsideModel.includes('cut'));
 }
 
 /** Leaves out the challenge's world, which is not JSON data. */

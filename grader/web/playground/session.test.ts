@@ -272,7 +272,7 @@ test("a counterexample's page contains the solution only if its own test runs it
 
 /** Raft's Figure 8, (a) to (d), with the moves that a student makes. Returns the terms in each log after each panel. */
 function figure8(session: Session): string[] {
-  const logs = () => session.frame().picture.rows.map(({ boxes }) => boxes.map(({ text }) => text).join(''));
+  const logs = () => session.picture().rows.map(({ boxes }) => boxes.map(({ text }) => text).join(''));
   const until = (isDone: () => boolean) => {
     while (!isDone() && !session.frame().isIdle && session.frame().ending === undefined) session.forward();
   };
@@ -280,7 +280,7 @@ function figure8(session: Session): string[] {
     act(session, ...peers.map((to) => ({ kind, from, to })));
   const stand = (node: string, ...unreached: string[]) => {
     act(session, { kind: 'fire', node, timer: 'election' });
-    until(() => session.frame().picture.rows.some((row) => row.node === node && row.isHighlighted));
+    until(() => session.picture().rows.some((row) => row.node === node && row.isHighlighted));
     links('cut', node, ...unreached);
   };
   const replace = (old: string, node: string) => {
@@ -319,14 +319,18 @@ test('Figure 8 can be played by hand, and catches a Raft that counts the replica
   expect(wrong.counterexample()?.property).toBe('own-term-commit');
 });
 
-test('a lab that defines no playground and no picture gets both from its public tests', async () => {
+test('a lab that defines no playground and no stage gets both from its public tests', async () => {
   const tests = (await loadSuite(RAFT)).public;
   const lab = new PlaygroundLab({ tests, manifest: raft.manifest, bounds: { stepsMax: 1e6, effectsMax: 1e4 } });
   expect(defaultPlayground(tests).worlds.map(({ parts }) => parts)).toEqual(['A', 'B', 'C', 'D']);
   const session = lab.open({ test: 'play-part-a', seed: 1, actions: [] }, raft.built);
   session.play(1e9);
-  const { picture, ending, events } = session.frame();
-  expect([picture.columns, ending, events.length]).toEqual([expect.arrayContaining(['term']), undefined, 40]);
+  const { nodes, ending, events } = session.frame();
+  expect([nodes[0]?.state.fields.map(({ label }) => label), ending, events.length]).toEqual([
+    expect.arrayContaining(['term']),
+    undefined,
+    40,
+  ]);
 });
 
 test('a client that takes one request at a time gets no second one until it has answered', async () => {
@@ -344,16 +348,4 @@ test('a client that takes one request at a time gets no second one until it has 
   after(session, 50);
   act(session, { kind: 'pause', node: 'c1' }, session.requestOf('c1', press.label));
   expect(isDisabled()).toBe(true);
-});
-
-test('messages that no schema lists get distinct marks too', async () => {
-  const { playground, built } = await labWith('10-sharded-store');
-  const session = playground.open({ test: 'play-everything', seed: 1, actions: [] }, built);
-  const labels = new Map<string, string>();
-  for (let step = 0; step < 40; step++) {
-    session.forward();
-    for (const { type, mark } of session.frame().messages) labels.set(type, mark.label);
-  }
-  expect([...labels.keys()]).toEqual(expect.arrayContaining(['install', 'installed']));
-  expect(new Set(labels.values()).size).toBe(labels.size);
 });

@@ -2,7 +2,7 @@
  * One run in the playground: it can be played, rewound and steered. Programs cannot be copied, so a rewind simulates
  * the run again from its start. This file runs in a browser's worker as well as in Node.js.
  */
-import type { NodeId } from '#contract';
+import type { Json, NodeId } from '#contract';
 import { Writer } from '../../engine/base/bytes.ts';
 import { REFUSED } from '../../engine/base/codec.ts';
 import type { Action, Move } from '../../engine/simulator/actions.ts';
@@ -12,8 +12,10 @@ import type { Bounds } from '../../engine/simulator/effects.ts';
 import { FOREVER_MS, ManualWorld } from '../../engine/simulator/manual-world.ts';
 import { blind } from '../../engine/simulator/observer.ts';
 import { RunState } from '../../engine/simulator/run-state.ts';
+import { phraseOf } from '../../engine/trace/describe-stage.ts';
 import type { TraceEvent } from '../../engine/trace/events.ts';
-import type { DrawPicture } from '../../engine/trace/picture.ts';
+import type { DrawPicture, Picture } from '../../engine/trace/picture.ts';
+import type { StageDescription } from '../../engine/trace/stage.ts';
 import type { Transcript } from '../../engine/trace/transcript.ts';
 import { actionChoices, makeWorld, type WorldTest } from '../../grading/course/make-world.ts';
 import { type Layout, type RequestButton, rulesOut } from '../../grading/course/playground.ts';
@@ -21,11 +23,22 @@ import { withOnly } from '../../grading/course/rules-of.ts';
 import type { Counterexample } from '../../grading/judge/report.ts';
 import { counterexampleOf } from '../../grading/judge/runs/counterexample.ts';
 import { propertiesOf, watchRun } from '../../grading/judge/runs/judge-run.ts';
+import { blameOf } from '../stage/blame.ts';
+import { blamedEnvelopes } from '../stage/run-messages.ts';
 import { ALL_EVENTS, type EventFilter, EventLog, type TracerOf } from './event-log.ts';
-import type { Ending, Frame, Moment, PlayedRun, SavedRun } from './frame.ts';
+import {
+  type Ending,
+  type Frame,
+  MESSAGES_MAX,
+  type Moment,
+  NODES_MAX,
+  type PlayedRun,
+  type SavedRun,
+} from './frame.ts';
 import type { Press } from './move-names.ts';
 import { busyRestriction, worldRestrictions } from './restrictions.ts';
-import { Marks, worldView } from './view.ts';
+import { sentenceOf } from './sentences.ts';
+import { worldView } from './view.ts';
 
 export type LabManifest = Parameters<typeof counterexampleOf>[3];
 
@@ -40,6 +53,7 @@ export interface SessionSetup {
   readonly engineNote?: () => string | undefined;
   readonly bounds: Bounds;
   readonly picture: DrawPicture | undefined;
+  readonly stage: StageDescription | undefined;
   readonly manifest: LabManifest;
   readonly buttons: readonly RequestButton[];
   readonly isSequential?: boolean;
@@ -63,7 +77,6 @@ export class Session {
   private judged!: ReturnType<typeof watchRun>['judged'];
   private state!: RunState;
   private readonly log = new EventLog();
-  private readonly marks: Marks;
   private step = 0;
   /** The step that the last `seek` was heading for. */
   private sought = 0;
@@ -75,7 +88,6 @@ export class Session {
 
   constructor(setup: SessionSetup) {
     this.setup = setup;
-    this.marks = new Marks(setup.test.protocol);
     this.restart(setup.run.actions);
   }
 
@@ -151,12 +163,13 @@ export class Session {
     const { world, setup, log, refusal } = this;
     this.refusal = undefined;
     const buttonsOf = (node: NodeId) => this.buttonsOf(node);
-    const view = worldView(world, log, buttonsOf, this.marks);
+    const view = worldView(world, log, this.state.nodes, buttonsOf, setup.stage);
     return {
       ...view,
       layout: setup.layout,
       events: log.find(filter),
       latest: log.find(ALL_EVENTS, 1)[0],
+      sentence: sentenceOf(log.events.at(-1), setup.stage),
       restrictions: this.restrictionsIn(view),
       step: this.step,
       steps: this.furthest,
@@ -167,8 +180,12 @@ export class Session {
       refusal,
       msPerSecond: setup.msPerSecond ?? world.network.usualDelay / 1000,
       rules: [...new Set(propertiesOf(setup.test).map(({ id }) => id))],
-      picture: this.state.picture(setup.picture),
     };
+  }
+
+  /** The picture of state, as a handout shows it. */
+  picture(): Picture {
+    return this.state.picture(this.setup.picture);
   }
 
   /** Null unless the run has ended in a failure. */
@@ -282,9 +299,12 @@ export class Session {
   private endingOf(): Ending {
     const found = this.counterexample();
     if (found === null) return { kind: this.world.outcome?.kind === 'events-max' ? 'too-long' : 'finished' };
+    const { nodes, messages } = blameOf(found);
+    const phraseFor = (message: Json) => phraseOf(message, this.setup.stage);
     return {
       kind: 'failed',
       counterexample: { ...found, events: found.events.slice(-1), pictures: [] },
+      blame: { nodes: nodes.slice(0, NODES_MAX), messages: blamedEnvelopes(messages.slice(-MESSAGES_MAX), phraseFor) },
       engineNote: this.setup.engineNote?.(),
     };
   }

@@ -1,17 +1,17 @@
 /** Reads the part of a frame that describes the world itself: its nodes, messages and links. */
 import type { NodeId } from '#contract';
 import type { ManualWorld } from '../../engine/simulator/manual-world.ts';
-import { eventOf, type TraceEvent } from '../../engine/trace/events.ts';
-import { short, status } from '../../engine/trace/short.ts';
+import { nodeStateOf, phraseOf, timerLabel } from '../../engine/trace/describe-stage.ts';
+import type { NodeView } from '../../engine/trace/picture.ts';
+import { status } from '../../engine/trace/short.ts';
+import type { StageDescription } from '../../engine/trace/stage.ts';
 import type { RequestButton } from '../../grading/course/playground.ts';
 import type { Protocol } from '../../grading/course/suite.ts';
+import { type Envelope, envelopesOf } from '../stage/run-messages.ts';
 import type { EventLog } from './event-log.ts';
 import { type FrameMessage, type FrameNode, type Mark, MESSAGES_MAX, NODES_MAX } from './frame.ts';
 
 const TIMERS_MAX = 12;
-const OUTPUTS_MAX = 2;
-/** How many events are searched for outputs. */
-const RECENT = 1000;
 /** In characters. */
 const TEXT_MAX = 400;
 
@@ -41,25 +41,19 @@ export class Marks {
   }
 }
 
+/** `views`: from the `RunState` of the same run. */
 export function worldView(
   world: ManualWorld,
   log: EventLog,
+  views: readonly NodeView[],
   buttonsOf: (node: NodeId) => readonly RequestButton[],
-  marks: Marks,
+  stage: StageDescription | undefined,
 ) {
-  const { events } = log;
   const drawnNodes = world.states.slice(0, NODES_MAX);
   const isDrawn = (node: NodeId) => (world.placeOf.get(node) ?? NODES_MAX) < NODES_MAX;
   const inFlight = world.inFlight();
-  const recent = events.slice(-RECENT).reverse();
-  const copies = new Map<number, number>();
-  const frameMessage = ({ message, sent, ...rest }: (typeof inFlight)[number]): FrameMessage => {
-    const copy = (copies.get(sent) ?? 0) + 1;
-    copies.set(sent, copy);
-    const left = events[eventOf(sent)]?.at ?? 0;
-    const mark = marks.of(rest.type);
-    return { ...rest, key: `${sent} ${copy}`, text: short(message, TEXT_MAX), left, mark };
-  };
+  const drawnMessages = inFlight.filter(({ from, to }) => isDrawn(from) && isDrawn(to)).slice(0, MESSAGES_MAX);
+  const envelopes = envelopesOf(drawnMessages, (message) => phraseOf(message, stage));
   return {
     at: world.now,
     nextAt: world.nextAt,
@@ -69,14 +63,13 @@ export function worldView(
     isIdle: world.isIdle,
     hasManualTimers: !world.firesTimers,
     nodes: drawnNodes.map((node) => ({
-      ...frameNode(node, world.firesTimers, buttonsOf(node.id)),
-      outputs: outputsOf(node.id, recent),
+      ...frameNode(node, world.firesTimers, buttonsOf(node.id), stage),
+      state: nodeStateOf(views[node.index] as NodeView, views, stage), // both are in the order of the plan
       fields: node.up ? log.fieldsOf(node.id) : undefined,
     })),
-    messages: inFlight
-      .filter(({ from, to }) => isDrawn(from) && isDrawn(to))
-      .slice(0, MESSAGES_MAX)
-      .map(frameMessage),
+    messages: drawnMessages.map(
+      ({ type, nth, arrives }, place): FrameMessage => ({ ...(envelopes[place] as Envelope), type, nth, arrives }),
+    ),
     messageCount: inFlight.length,
     cuts: drawnNodes.flatMap((from) =>
       drawnNodes.filter((to) => world.network.isCut(from.index, to.index)).map((to) => [from.id, to.id] as const),
@@ -84,25 +77,12 @@ export function worldView(
   };
 }
 
-/** `recent`: newest first. */
-function outputsOf(node: NodeId, recent: readonly TraceEvent[]): FrameNode['outputs'] {
-  const latest = new Map<unknown, FrameNode['outputs'][number]>();
-  for (const event of recent) {
-    if (event.kind !== 'handler' || event.node !== node) continue;
-    for (const effect of event.effects.toReversed()) {
-      if (effect.kind !== 'output' || latest.size >= OUTPUTS_MAX) continue;
-      const { type } = Object(effect.value);
-      if (!latest.has(type)) latest.set(type, { at: event.at, text: short(effect.value, TEXT_MAX) });
-    }
-  }
-  return [...latest.values()];
-}
-
 function frameNode(
   node: ManualWorld['states'][number],
   firesTimers: boolean,
   buttons: readonly RequestButton[],
-): Omit<FrameNode, 'outputs'> {
+  stage: StageDescription | undefined,
+): Omit<FrameNode, 'state'> {
   const timers = [...node.timers].sort(([, a], [, b]) => a.due - b.due).slice(0, TIMERS_MAX);
   return {
     id: node.id,
@@ -111,7 +91,12 @@ function frameNode(
     isPaused: node.paused,
     waiting: node.deferred.length,
     status: node.status === null ? '' : status(node.status, TEXT_MAX),
-    timers: timers.map(([name, { ms, time }]) => ({ name, ms, due: firesTimers ? time : undefined })),
+    timers: timers.map(([name, { ms, time }]) => ({
+      name,
+      label: timerLabel(name, stage),
+      ms,
+      due: firesTimers ? time : undefined,
+    })),
     buttons: buttons.map(({ label }) => label),
     sample: JSON.stringify(buttons[0]?.request(1, node.id) ?? { type: '' }),
   };

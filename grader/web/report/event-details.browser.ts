@@ -22,6 +22,7 @@ import { type SpaceTime, statesAt } from '../../views/viewer/rows.ts';
 import { fieldTree, unlessSelecting } from '../page/fields.browser.ts';
 import { pictureElement } from '../page/markup.browser.ts';
 import { statusRows } from '../page/stepper.browser.ts';
+import { failureAt, isStaged } from './run-scene.ts';
 import { type GoTo, type LinkContext, placeLink, prose } from './words.browser.ts';
 
 /** A handler can do thousands of things. */
@@ -117,21 +118,21 @@ function printedLine({ at, text }: Note, context: LinkContext) {
   return html`prints <samp>${text}</samp>${placeLinks(at, context)}`;
 }
 
-/** Only the last events of a run have pictures. An earlier one gets each node's status, or else the last picture. */
+/**
+ * The pictures of state, from the failure on. The stage shows only the end of a long log, whereas they keep the entries
+ * that conflict. An event that the stage cannot show gets each node's status.
+ */
 export function stateAfter(run: Run, event: TraceEvent, spaceTime: SpaceTime, row: number, room: number) {
   const drawn = (title: string, picture: Picture) =>
     html`<h3>${title}</h3><div class="state">${pictureElement(picture, room)}</div>`;
-  const isLast = event.n === run.events.at(-1)?.n;
-  const title = isLast ? stateCaption(run) : `State after #${event.n}`;
-  const current = run.pictures?.findLast((it) => it.event <= event.n);
   // It is evidence for the violation, so it stays in view from then on, wherever the pane opens.
   const earlier = 'earlier' in run ? run.earlier : undefined;
   const before = earlier && earlier.event < event.n ? drawn(earlierCaption(earlier), earlier.picture) : nothing;
-  if (current !== undefined) return html`${drawn(title, current.picture)}${before}`;
-  if (statesAt(spaceTime, row).some((state) => state.size > 0))
-    return html`<h3>${title}</h3><table class="statuses">${statusRows(spaceTime, row)}</table>${before}`;
   const last = run.pictures?.at(-1);
-  return last === undefined ? nothing : html`${drawn(stateCaption(run), last.picture)}${before}`;
+  const isAtEnd = event.n === run.events.at(-1)?.n || failureAt(run, event) !== undefined;
+  if (last !== undefined && isAtEnd) return html`${drawn(stateCaption(run), last.picture)}${before}`;
+  if (isStaged(run, event) || statesAt(spaceTime, row).every((state) => state.size === 0)) return before;
+  return html`<h3>State after #${event.n}</h3><table class="statuses">${statusRows(spaceTime, row)}</table>${before}`;
 }
 
 /** The fields of the event's node. The test's own nodes have none to show. `expanded`: see `fieldTree`. */

@@ -58,7 +58,8 @@ function withoutHugeRuns(report: GradeReport, first: string | undefined): GradeR
   const failures = report.failures.map((failure) => {
     const run = failure.counterexample;
     if (failure.id === first || !run?.transcript || JSON.stringify(run.events).length <= RUN_MAX) return failure;
-    return { ...failure, counterexample: { ...run, events: [], pictures: [] } };
+    const { stage, ...rest } = run;
+    return { ...failure, counterexample: { ...rest, events: [], pictures: [] } };
   });
   return { ...report, failures };
 }

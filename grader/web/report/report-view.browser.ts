@@ -331,9 +331,15 @@ export class ReportView {
     const runButton = html`<button type="button" class="primary" @click=${() => this.goTo()}>
       Step through the run
     </button>`;
+    const showStage = () => {
+      this.host.revealRun();
+      this.runView.goToStage();
+    };
+    const stageButton = html`<button type="button" @click=${showStage}>See it on the stage</button>`;
     const actions = html`${hints && this.hints.cards(hints)}
       <div class="actions">
-        ${run?.events.length ? runButton : nothing}${hints && this.hints.button(hints)}
+        ${run?.events.length ? runButton : nothing}${run?.stage ? stageButton : nothing}
+        ${hints && this.hints.button(hints)}
         ${isLooking ? html`<span class="quiet" role="status">${LOOKING}</span>` : nothing}
       </div>`;
     if (topic !== undefined) return topicDetails(shown, topic, actions, goTo, context);

@@ -1,6 +1,7 @@
-/** The Run pane: filters, the space-time diagram, and the details of the chosen event. */
+/** The Run pane: filters, the space-time diagram or the stage, and the details of the chosen event. */
 import { html, nothing } from 'lit-html';
 import { live } from 'lit-html/directives/live.js';
+import { describeFact } from '../../engine/trace/describe.ts';
 import type { TraceEvent } from '../../engine/trace/events.ts';
 import type { SourceLine } from '../../engine/trace/provenance.ts';
 import type { Counterexample } from '../../grading/judge/report.ts';
@@ -12,7 +13,12 @@ import { count, plural } from '../../views/reports/style.ts';
 import { spaceTimeOf } from '../../views/viewer/space-time.ts';
 import { DiagramView } from '../page/diagram.browser.ts';
 import { arrowSteps, legendOf } from '../page/stepper.browser.ts';
+import { banner } from '../stage/banner.browser.ts';
+import type { Scene } from '../stage/scene.ts';
+import { stage } from '../stage/stage.browser.ts';
+import { bannerOf } from '../stage/violation.ts';
 import { eventAccount, fieldsAfter, marksOf, stateAfter } from './event-details.browser.ts';
+import { failureAt, failureEvent, sceneAfter } from './run-scene.ts';
 import { checkedMarks, checkedPlace, ErrorBoundary, type GoTo, type LinkContext } from './words.browser.ts';
 
 const scopeWords: Record<Scope, readonly [name: string, meaning: string]> = {
@@ -20,6 +26,8 @@ const scopeWords: Record<Scope, readonly [name: string, meaning: string]> = {
   busy: ['Hide idle', 'Hides heartbeats and other routine events that change nothing'],
   all: ['All', 'Every event of the run'],
 };
+
+const motions: { readonly [rows: number]: Scene['motion'] } = { 1: 'forward', [-1]: 'backward' };
 
 /** As in `report.css`, in pixels: the margins of the diagram. */
 const MARGINS = 12;
@@ -35,6 +43,8 @@ interface Reading {
   /** The events that pass the filter, one for each row of the diagram. */
   events: readonly TraceEvent[];
   row: number;
+  /** Set if the reader has come from the row before, or from the one after. */
+  motion?: Scene['motion'];
   diagram?: DiagramView;
   /** The limit with which the diagram's rows were built, in characters. */
   textMax?: number;
@@ -51,6 +61,8 @@ export class RunView {
   private reading: Reading | undefined;
   /** Whether the pane was in view when it was last fitted. */
   private wasVisible = false;
+  /** The stage takes the place of the diagram, and of the code above it. The choice outlasts a run. */
+  private wantsStage = false;
 
   constructor(pane: HTMLElement, context: LinkContext) {
     this.boundary = new ErrorBoundary(pane, 'run-view');
@@ -101,12 +113,32 @@ export class RunView {
     const { reading } = this;
     if (reading === undefined) return;
     this.attempt(() => {
-      this.part('.scroller').focus({ preventScroll: true });
+      if (place !== undefined) this.setView(reading, false); // the stage hides the code
+      this.part(this.showsStage(reading) ? '.steps input' : '.scroller').focus({ preventScroll: true });
       // The pane may have appeared just now, before the observer has noticed.
       this.fit();
       if (event !== undefined) this.select(reading, event);
       this.scrollCode(reading, place);
     });
+  }
+
+  /** Shows the stage, at the failure if the run has one. */
+  goToStage(): void {
+    const { reading } = this;
+    if (reading === undefined) return;
+    this.attempt(() => this.setView(reading, true));
+    this.goTo('because' in reading.run ? failureEvent(reading.run) : undefined);
+  }
+
+  private showsStage({ run }: Reading): boolean {
+    return this.wantsStage && run.stage !== undefined;
+  }
+
+  private setView(reading: Reading, wantsStage: boolean): void {
+    if (this.wantsStage === wantsStage) return;
+    this.wantsStage = wantsStage;
+    this.draw(reading);
+    this.fit();
   }
 
   private select(reading: Reading, event: number): void {
@@ -180,6 +212,7 @@ export class RunView {
   }
 
   private go(reading: Reading, row: number): void {
+    reading.motion = motions[row - reading.row];
     reading.row = Math.max(0, Math.min(reading.events.length - 1, row));
     const width = this.accountWidth();
     this.draw(reading);
@@ -226,8 +259,8 @@ export class RunView {
 
   /** Scrolls to the chosen row. */
   private reveal({ diagram, row, events }: Reading): void {
-    if (diagram === undefined || events.length === 0) return;
     const scroller = this.part('.scroller');
+    if (diagram === undefined || events.length === 0 || scroller.hidden) return;
     const top = this.part('svg.names').getBoundingClientRect().bottom;
     const { bottom } = scroller.getBoundingClientRect();
     const above = diagram.topOf(Math.max(0, row - 1)) - top;
@@ -253,7 +286,7 @@ export class RunView {
       this.act(reading, () => this.go(reading, diagram?.rowAt(clientY) ?? 0));
     this.boundary.draw(html`${this.filterBar(reading)}
       <div class="scroller" tabindex="0" role="group" aria-label="Diagram. The arrow keys choose an event."
-        @keydown=${onKey} @scroll=${() => this.attempt(() => reading.diagram?.draw())}>
+        ?hidden=${this.showsStage(reading)} @keydown=${onKey} @scroll=${() => this.attempt(() => reading.diagram?.draw())}>
         <svg class="space-time names" aria-hidden="true"></svg>
         <svg class="space-time rows" role="img" aria-label="Space-time diagram of ${events.length} events"
           @click=${onClick}></svg>
@@ -272,7 +305,14 @@ export class RunView {
     const choice = html`<div class="scopes" role="group" aria-label="Events to show">${scopes}</div>`;
     const option = (node: string, text: string) =>
       html`<option value=${node} .selected=${live(node === filter.node)}>${text}</option>`;
+    const view = (name: string, isStage: boolean) =>
+      html`<button type="button" aria-pressed=${isStage === this.wantsStage}
+        @click=${() => this.act(reading, () => this.setView(reading, isStage))}>${name}</button>`;
+    const views = html`<div class="scopes views" role="group" aria-label="View">
+      ${view('Diagram', false)}${view('Stage', true)}
+    </div>`;
     return html`<div class="filters">
+      ${run.stage === undefined ? nothing : views}
       ${scopes.length > 1 ? choice : html`<p class="quiet">${plural(run.events.length, 'event')}</p>`}
       <select aria-label="Node" @change=${(event: Event) => change({ node: inputValue(event) })}>
         ${option('', 'All nodes')}${run.nodes.map((node) => option(node, node))}
@@ -311,11 +351,13 @@ export class RunView {
           @input=${(input: Event) => go(Number(inputValue(input)))}>
         <button type="button" aria-label="Next event" aria-disabled=${row === events.length - 1}
           @click=${() => go(row + 1)}>→</button>
-        ${legendOf(diagram.run)}
+        ${this.showsStage(reading) ? nothing : legendOf(diagram.run)}
         ${canPlay ? html`<button type="button" @click=${play}>Continue in the playground</button>` : nothing}
         ${context.host.share && html`<button type="button" @click=${context.host.share}>Share</button>`}
       </div>
-      <section class="account" tabindex="0" aria-label="The chosen event">
+      <section class="account" tabindex="0" aria-label="The chosen event"
+        @keydown=${(key: KeyboardEvent) => this.showsStage(reading) && isSideways(key) && onKey(key)}>
+        ${this.showsStage(reading) ? stageAfter(reading, event) : nothing}
         ${eventAccount(run, event, diagram.run.rows[row]?.ms ?? '', goTo, context)}
         <div class="states">
           <div>${stateAfter(run, event, diagram.run, row, this.accountWidth())}</div>
@@ -324,6 +366,20 @@ export class RunView {
       </section>`;
   }
 }
+
+function stageAfter({ run, motion }: Reading, event: TraceEvent) {
+  const scene = sceneAfter(run, event);
+  const failure = failureAt(run, event);
+  // The account below says the same to a screen reader.
+  const sentence = html`<p class="run-sentence" aria-hidden="true"><b>#${event.n}</b> ${describeFact(event, 0)}</p>`;
+  const missing = html`<p class="empty">This run is long, so the stage has only its first and its last events.</p>`;
+  return html`<div class="run-stage">
+    ${failure ? banner(bannerOf(failure)) : sentence}<div class="room">${scene ? stage({ ...scene, motion }) : missing}</div>
+  </div>`;
+}
+
+/** The other two arrow keys scroll. */
+const isSideways = ({ key }: KeyboardEvent): boolean => key === 'ArrowLeft' || key === 'ArrowRight';
 
 /** Only for the events of an `<input>` or a `<select>`. */
 const inputValue = ({ target }: Event): string => (target as HTMLInputElement | HTMLSelectElement).value;

@@ -138,7 +138,7 @@ export function firstCounterexample(
 }
 
 /** What is left of a counterexample without its run: the rule, the violation, and a cause that cites no event. */
-function withoutEvents({ needed, wait, pictures, earlier, focus, ...rest }: Counterexample): Counterexample {
+function withoutEvents({ needed, wait, pictures, earlier, stage, focus, ...rest }: Counterexample): Counterexample {
   const cause = citedEvents(rest.cause ?? '').length === 0 ? rest.cause : null;
   return { ...rest, cause, events: [], facts: [], shrunk: null, transcript: null };
 }

@@ -63,13 +63,14 @@ export function checkCancelled(session: Pick<GradingSession, 'cancelled'>): void
   if (session.cancelled()) throw new Cancelled();
 }
 
-export const originOf = ({ manifest, suiteHash, sourceHash, program }: LabJob, { picture }: Suite): Origin => ({
+export const originOf = ({ manifest, suiteHash, sourceHash, program }: LabJob, { picture, stage }: Suite): Origin => ({
   lab: manifest.id,
   suiteHash,
   sourceHash,
   program,
   manifest,
   picture,
+  stage,
 });
 
 /** Judges tests until none are left. */

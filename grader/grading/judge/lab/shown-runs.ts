@@ -131,7 +131,7 @@ function openRun(given: Test, isNamed: boolean, job: LabJob, suite: Suite, runne
   const answers = runner.answers().slice();
   runner.end();
   const replayed = replayRecorded(test, run, answers, bounds);
-  const found = openedRunOf(test, seed, replayed, suite.picture);
+  const found = openedRunOf(test, seed, replayed, suite);
   const transcript = transcriptOf(test, run, null, { answers, bounds }, originOf(job, suite));
   const size = isNamed ? detailSizes.named : detailSizes.usual;
   const whole = given as typeof test; // they differ only in their properties

@@ -19,7 +19,7 @@ export function demonstrate(
 ): Counterexample | null {
   const stronger = { ...test, properties: test.demonstrates ? [test.demonstrates] : [] };
   const replayed = replayRecorded(stronger, run, answers, bounds);
-  const found = counterexampleOf(stronger, run.seed, replayed, manifest, picture, 1);
+  const found = counterexampleOf(stronger, run.seed, replayed, manifest, picture);
   if (found === null) return null;
   // Nobody is to blame, and its refs would not fit the renumbered effects.
   const { violation, ...rest } = found;

@@ -8,23 +8,15 @@ import { type Box, type DrawPicture, legendSentences, type Picture } from '../..
 import { mentions } from '../../../engine/trace/text.ts';
 import type { Counterexample } from '../report.ts';
 
-/** Only the end of a long run is drawn, because a picture takes a few kilobytes of the report. */
-const EVENTS_MAX = 200;
-const PICTURES_MAX = 50;
-
-/** One picture for each event that changes it. There are none if no picture has anything to show. */
+/** The picture at the end of the run, unless it has nothing to show. */
 export function picturesOf(
   plans: readonly NodePlan[],
   events: readonly TraceEvent[],
   draw?: DrawPicture,
   failure?: PicturedFailure,
-  eventsMax = EVENTS_MAX,
 ): Pick<Counterexample, 'pictures'> {
-  const all = picturesAfter(new Set(events.slice(-eventsMax).map(({ n }) => n)), draw, plans, events, failure);
-  const texts = all.map(({ picture }) => JSON.stringify(picture));
-  const pictures = all.filter((_, i) => texts[i] !== texts[i - 1]);
-  const isEmpty = pictures.every(({ picture }) => picture.columns.length === 0);
-  return isEmpty ? {} : { pictures: pictures.slice(-PICTURES_MAX) };
+  const pictures = picturesAfter(new Set(events.slice(-1).map(({ n }) => n)), draw, plans, events, failure);
+  return pictures.some(({ picture }) => picture.columns.length > 0) ? { pictures } : {};
 }
 
 /** The node of the first fact as it was then, if that state is gone by the end, as a leader's is after a crash. */

@@ -11,7 +11,7 @@ import { loadManifest } from '../../loader/load-manifest.ts';
 import { loadSavedTest } from '../../loader/load-playground.ts';
 import { loadSuite } from '../../loader/load-suite.ts';
 import type { Counterexample, OpenedRun } from '../report.ts';
-import { counterexampleOf, openedRunOf, replayRecorded } from './counterexample.ts';
+import { openedRunOf, replayRecorded, stagedCounterexampleOf } from './counterexample.ts';
 
 export type ReplayOutcome =
   /** The run violates its rule again. `stale`: the lab's tests have changed since it was recorded. */
@@ -35,11 +35,11 @@ export async function replayTranscript(transcript: Transcript, labs: readonly st
       ...transcript.bounds,
     });
     const replayed = { judged, events: withDetails(events, transcript.details ?? []) };
-    const counterexample = counterexampleOf(test, transcript.seed, replayed, manifest, suite.picture);
+    const counterexample = stagedCounterexampleOf(test, transcript.seed, replayed, manifest, suite);
     const { diagnosis, needed } = transcript;
     const saved = { ...(diagnosis && { diagnosis }), ...(needed && { needed: [...needed] }) };
     if (counterexample !== null) return { kind: 'fails', counterexample: { ...counterexample, ...saved }, stale };
-    return { kind: 'holds', run: openedRunOf(test, transcript.seed, replayed, suite.picture), stale };
+    return { kind: 'holds', run: openedRunOf(test, transcript.seed, replayed, suite), stale };
   } catch {
     // The bytes passed their checksum, so it is the world that has changed and needs different answers.
     return { kind: 'mismatch', stale };

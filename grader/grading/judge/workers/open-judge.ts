@@ -269,7 +269,7 @@ const judgeEntry = new URL('./worker-main.ts', import.meta.url);
 function bundleFor(lab: string, side: 'guest' | 'judge', file: URL) {
   const name = side === 'guest' ? 'serveGuest' : 'serveJudge';
   const entry = `import { ${name} } from ${specifierOf(file)};
-${suiteSource(lab, { hasPicture: side === 'judge' })}
+${suiteSource(lab, { canDraw: side === 'judge' })}
 ${name}(suite);
 `;
   return bundleEntry({ entry, resolveDir: courseRoot, outFile: `${side}.cjs` });

@@ -9,7 +9,7 @@ import type { EventQuestion, MutationQuestion } from './questions.ts';
 export type QuizTask = (SurveyJob & { readonly kind: 'survey' }) | (MutantJob & { readonly kind: 'mutant' });
 
 interface Job extends Task {
-  readonly origin: Omit<Origin, 'manifest' | 'picture'>;
+  readonly origin: Omit<Origin, 'manifest' | 'picture' | 'stage'>;
 }
 
 export interface SurveyJob extends Job {

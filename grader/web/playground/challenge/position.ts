@@ -1,9 +1,11 @@
 /** All that a page shows of a challenge after some moves. It is JSON data. */
 import type { NodeId } from '#contract';
+import type { Picture } from '../../../engine/trace/picture.ts';
 import type { ChallengeWorld } from '../../../grading/course/playground.ts';
 import type { Frame, Mark } from '../frame.ts';
 
-export interface Position extends Pick<Frame, 'layout' | 'cuts' | 'picture'> {
+export interface Position extends Pick<Frame, 'layout' | 'cuts'> {
+  readonly picture: Picture;
   /** The moves that were made. They end at a win, or before the first move that is not allowed. */
   readonly moves: readonly string[];
   /** Why the next move was not made. */

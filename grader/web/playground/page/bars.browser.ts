@@ -14,7 +14,14 @@ function runControls(player: Player) {
   const isWorld = player.options.menu.worlds.some(({ test }) => test === player.chosen);
   return html`${button('Start again', () => player.startAgain())}
     ${isWorld ? button('New seed', () => player.startAgain(player.run.seed + 1)) : nothing}
+    ${isWorld ? faultsButton(player) : nothing}
     <div class="end">${saveControl(player)} ${dropDown('Help', help(player))}</div>`;
+}
+
+function faultsButton(player: Player) {
+  if (!player.hasRandomFaults) return button('Random faults', () => player.setRandomFaults(true));
+  return html`<button type="button" class="primary" title="Stop the random faults, and make your own moves"
+    @click=${() => player.setRandomFaults(false)}>Take over</button>`;
 }
 
 function menu(player: Player) {
@@ -33,11 +40,14 @@ function menu(player: Player) {
 
 function help({ frame }: Player) {
   const rules = frame?.rules ?? [];
-  return html`<p>The dots are messages, and the arc around a node is a timer running down. Select a node or a message
-      to do something to it. Choose an event to rewind to it.</p>
+  return html`<p>Each node shows its memory above its disk, and its next timer as a dial. Click a node or an envelope
+      for all that you can do to it. Choose an event to rewind to it.</p>
     <dl>
       <dt><kbd>1</kbd> to <kbd>9</kbd></dt><dd>select a node</dd>
       <dt><kbd>M</kbd></dt><dd>select the next message</dd>
+      <dt><kbd>C</kbd> <kbd>P</kbd> <kbd>I</kbd> <kbd>H</kbd></dt><dd>crash, pause, isolate or reconnect the node</dd>
+      <dt><kbd>R</kbd> <kbd>T</kbd></dt><dd>send it a request, or fire its next timer</dd>
+      <dt><kbd>D</kbd> <kbd>X</kbd> <kbd>L</kbd> <kbd>U</kbd></dt><dd>deliver, drop, delay or duplicate the message</dd>
       <dt><kbd>+</kbd> <kbd>-</kbd></dt><dd>change the speed</dd>
     </dl>
     ${rules.length === 0 ? nothing : html`<p class="key">This run is checked against ${rules.join(', ')}.</p>`}`;

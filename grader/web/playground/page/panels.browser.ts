@@ -1,74 +1,50 @@
-/** The panels beside the cluster: the state of the nodes, the events, and the messages in flight. */
+/** The panel beside the stage, or below it: the events, a node's own fields, and why the run has failed. */
 import { html, nothing } from 'lit-html';
 import { classMap } from 'lit-html/directives/class-map.js';
 import { guard } from 'lit-html/directives/guard.js';
 import { live } from 'lit-html/directives/live.js';
 import { repeat } from 'lit-html/directives/repeat.js';
 import { fieldTree } from '../../page/fields.browser.ts';
-import { pictureElement } from '../../page/markup.browser.ts';
-import type { Frame, FrameEvent, FrameMessage, FrameNode } from '../frame.ts';
+import type { Frame, FrameEvent, FrameNode } from '../frame.ts';
 import type { Player } from './player.browser.ts';
-import { chip, inputOf } from './widgets.browser.ts';
+import { explanation, violationIn } from './verdict.browser.ts';
+import { inputOf } from './widgets.browser.ts';
 
-/** A picture shrinks to fit, but only this far. Then it scrolls. */
-const PICTURE_SCALE_MIN = 0.7;
-
-const tab = (label: string, isChosen: boolean, choose: () => void) =>
-  html`<button type="button" class="switch" aria-pressed=${isChosen} @click=${choose}>${label}</button>`;
-
-export function statePanel(player: Player, frame: Frame, node: FrameNode | undefined) {
-  if (node === undefined) return html`<div class="state">${picture(frame)}</div>`;
-  const showsFields = player.stateTab === 'fields';
-  return html`<div class="state">
+export function sidePanel(player: Player, frame: Frame) {
+  const { isPanelOpen } = player;
+  const node = frame.nodes.find(({ id }) => id === player.node) ?? frame.nodes[0];
+  const violation = violationIn(frame);
+  const chosen = player.tab === 'explanation' && violation === undefined ? 'events' : player.tab;
+  const tab = (id: Player['tab'], label: string) =>
+    html`<button type="button" class="switch" aria-pressed=${id === chosen} @click=${() => player.showPanel(id)}
+      >${label}</button>`;
+  const contents = {
+    events: () => html`${eventFilter(player, frame)}${eventList(player, frame)}`,
+    fields: () => node && fields(player, node),
+    explanation: () =>
+      violation &&
+      html`<div class="inspector" tabindex="0" role="group" aria-label="Explanation">${explanation(player, violation)}</div>`,
+  };
+  return html`<div class=${classMap({ 'play-side': true, open: isPanelOpen })}>
     <div class="heading">
-      ${tab('State', !showsFields, () => player.showTab({ stateTab: 'picture' }))}
-      ${tab(`Fields of ${node.id}`, showsFields, () => player.showTab({ stateTab: 'fields' }))}
+      ${violation ? tab('explanation', 'Explanation') : nothing}${tab('events', 'Events')}
+      ${node ? tab('fields', `Fields of ${node.id}`) : nothing}
+      <button type="button" class="switch fold" aria-expanded=${isPanelOpen}
+        @click=${() => player.showPanel(chosen, !isPanelOpen)}>${isPanelOpen ? 'Hide' : 'Show'}</button>
     </div>
-    ${showsFields ? fields(player, node) : picture(frame)}
+    <div class="list">${contents[chosen]()}</div>
   </div>`;
 }
 
-/** The legend is text of the page, so that it keeps its size when the picture shrinks. */
-function picture({ picture }: Frame) {
-  const draw = () => {
-    const element = pictureElement({ ...picture, legend: '' });
-    element.setAttribute('preserveAspectRatio', 'xMinYMin');
-    element.style.minWidth = `${PICTURE_SCALE_MIN * Number(element.getAttribute('width'))}px`;
-    element.style.minHeight = `${PICTURE_SCALE_MIN * Number(element.getAttribute('height'))}px`;
-    return element;
-  };
-  return html`<div class="picture-box" tabindex="0" role="group" aria-label="State">${guard([JSON.stringify(picture)], draw)}</div>
-    <p class="key">${picture.legend}</p>`;
-}
-
-function fields({ expanded }: Player, { isUp, fields }: FrameNode) {
+function fields({ expanded }: Player, { isUp, fields, status }: FrameNode) {
   const none = html`<i>${isUp ? 'This node is part of the test, and does not run your code.' : 'It is not running.'}</i>`;
   // Drawing the tree again only when it changes keeps the keyboard's focus in it.
   const tree = guard([JSON.stringify(fields), isUp], () =>
     fields ? fieldTree(fields.now, fields.before, expanded) : none,
   );
-  return html`<div class="inspector" tabindex="0" role="group" aria-label="Fields">${tree}</div>`;
-}
-
-export function listPanel(player: Player, frame: Frame) {
-  const inFlight = `In flight (${frame.messageCount})`;
-  const showsEvents = player.listTab === 'events';
-  return html`<div class="list">
-    <div class="heading">
-      ${tab('Events', showsEvents, () => player.showTab({ listTab: 'events' }))}
-      ${tab(inFlight, !showsEvents, () => player.showTab({ listTab: 'messages' }))}
-      ${showsEvents ? eventFilter(player, frame) : nothing}
-    </div>
-    ${showsEvents ? eventList(player, frame) : messageList(player, frame)}
+  return html`<div class="inspector" tabindex="0" role="group" aria-label="Fields">
+    ${tree}${isUp && status !== '' ? html`<p class="key">Status: <code>${status}</code></p>` : nothing}
   </div>`;
-}
-
-function messageList(player: Player, { messages }: Frame) {
-  if (messages.length === 0) return html`<p class="key">No message is in flight.</p>`;
-  const item = ({ key, from, to, text, mark }: FrameMessage) =>
-    html`<li><button type="button" aria-pressed=${key === player.message} title=${text}
-      @click=${() => player.select(undefined, key)}>${chip(mark)} <b>${from} → ${to}</b> ${text}</button></li>`;
-  return html`<ul class="messages">${repeat(messages, ({ key }) => key, item)}</ul>`;
 }
 
 function eventFilter(player: Player, { nodes }: Frame) {

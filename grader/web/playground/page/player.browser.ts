@@ -2,11 +2,14 @@
 import type { NodeId } from '#contract';
 import type { Move } from '../../../engine/simulator/actions.ts';
 import type { EventFilter } from '../event-log.ts';
-import type { Frame, Mark, Moment, PlayedRun, Restriction, RunPosition, SavedRun } from '../frame.ts';
+import type { Frame, Moment, PlayedRun, Restriction, RunPosition, SavedRun } from '../frame.ts';
 import type { PageProgram } from '../inputs.ts';
 import type { Menu } from '../lab.ts';
 import { type Press, restrictionOn } from '../move-names.ts';
+import { messageNamed } from '../moves.ts';
 import type { Command } from '../page-data.ts';
+import { movesOfTurn, turnLength } from '../random-faults.ts';
+import { newsBetween } from '../sentences.ts';
 import { Simulator } from './simulator.browser.ts';
 
 export interface PlaygroundOptions {
@@ -36,6 +39,17 @@ const START: Moment = { at: 0, taken: 0 };
 const BEFORE_BOOTS: Moment = { at: -1, taken: 0 };
 /** After a longer gap between two frames, as in a hidden tab, the run does not try to catch up. In ms. */
 const GAP_MAX = 100;
+/** Minor news does not replace a sentence that has been on screen for less than this, in ms. */
+const READING_TIME = 2500;
+/** Someone who only watches does not need time to click on a message. */
+const WATCHING_SPEED = 2;
+
+const motions: { readonly [K in Command['kind']]?: Player['motion'] } = {
+  play: 'forward',
+  forward: 'forward',
+  act: 'forward',
+  back: 'backward',
+};
 
 export class Player {
   readonly options: PlaygroundOptions;
@@ -51,21 +65,27 @@ export class Player {
   now = 0;
   isPlaying = false;
   speed = 1;
+  /** Requests and faults happen by themselves, until the user makes a move. */
+  hasRandomFaults = false;
+  /** The last notable thing that has happened while the run was playing. `at`: real time, in ms. */
+  news: { readonly text: string; readonly at: number } | undefined;
+  /** Which way the run has moved to get to the frame. Undefined after a jump. */
+  motion: 'forward' | 'backward' | undefined;
+  /** The keys of the messages that were dropped on the way. */
+  dropped: readonly string[] = [];
   /** The selected node. A selected message takes precedence while it is in flight. */
   node: NodeId | undefined;
   message: string | undefined;
   /** The moves that `notice` refuses, if the user may insist on them. */
   refused: readonly (Move | Press)[] | undefined;
   filter: EventFilter = { text: '', node: '', showsIdle: false };
-  /** The chosen tabs. */
-  stateTab: 'picture' | 'fields' = 'picture';
-  listTab: 'events' | 'messages' = 'events';
+  /** The chosen tab of the panel. In a narrow playground, that panel takes room only while it is open. */
+  tab: 'events' | 'fields' | 'explanation' = 'events';
+  isPanelOpen = false;
   /** The branches of the tree of fields that are open. */
   readonly expanded = new Set<string>();
   /** Something outside the run has gone wrong. */
   error = '';
-  /** The types of the messages that have been on screen in this run. */
-  readonly legend = new Map<string, Mark>();
   private readonly simulator: Simulator;
   private readonly redraw: () => void;
   private noticeText = '';
@@ -74,6 +94,8 @@ export class Player {
   private queue: Promise<unknown> = Promise.resolve();
   /** Dragging the slider asks for many steps, of which only the last matters. */
   private latest: Command | undefined;
+  /** The next turn of the random faults. Undefined after a jump in time, until the clock runs again. */
+  private turn: number | undefined;
   private pending = 0;
   private opening = 0;
   private isWaitingForProgram = false;
@@ -101,7 +123,9 @@ export class Player {
   get isClockRunning(): boolean {
     const { frame } = this;
     if (this.challenge !== undefined) return false;
-    return this.isPlaying && frame !== undefined && frame.ending === undefined && !frame.isIdle;
+    return (
+      this.isPlaying && frame !== undefined && frame.ending === undefined && (!frame.isIdle || this.hasRandomFaults)
+    );
   }
 
   /** While a challenge is chosen, its own view takes the place of the run. */
@@ -111,6 +135,7 @@ export class Player {
 
   /** Starts an item of the menu afresh. A challenge continues where it was. */
   start(item: string, seed = 1): void {
+    if (item !== this.chosen) this.hasRandomFaults = false;
     this.chosen = item;
     if (this.challenge !== undefined) {
       this.redraw();
@@ -125,7 +150,6 @@ export class Player {
       this.isPlaying = false;
       this.message = undefined;
       this.error = '';
-      this.legend.clear();
       this.filter = { text: '', node: '', showsIdle: false };
       this.wanted = opened ? undefined : START;
       if (this.program === undefined) {
@@ -143,6 +167,20 @@ export class Player {
       this.notice = '';
     }).finally(() => this.opening--);
     this.redraw();
+  }
+
+  /** Starts a world that runs under random faults. */
+  startWithFaults(world: string): void {
+    this.start(world);
+    this.hasRandomFaults = true;
+    this.speed = WATCHING_SPEED;
+  }
+
+  /** Turning them off also pauses the run, so that the user can take over from here. */
+  setRandomFaults(areOn: boolean): void {
+    this.hasRandomFaults = areOn;
+    this.turn = undefined;
+    this.setPlaying(areOn);
   }
 
   startAgain(seed = this.run.seed): void {
@@ -181,8 +219,26 @@ export class Player {
     const perMs = frame.msPerSecond * this.speed;
     // The clock runs a little ahead of the worker, so that the animation does not stutter.
     this.now = Math.min(this.now + Math.min(elapsed, GAP_MAX) * perMs, frame.nextAt + GAP_MAX * perMs);
+    // The moves of a turn depend on the run at exactly that time, so the clock waits for them.
+    const turnAt = this.hasRandomFaults ? this.nextTurn(frame) * turnLength(frame) : Number.POSITIVE_INFINITY;
+    this.now = Math.min(this.now, turnAt);
     this.wanted = { at: Math.min(this.now, frame.nextAt - 1), taken: frame.taken };
-    if (this.now >= frame.nextAt && this.pending === 0) void this.command({ kind: 'play', to: this.now });
+    if (this.pending > 0) return;
+    if (this.now >= frame.nextAt) void this.command({ kind: 'play', to: this.now });
+    else if (this.now === turnAt) this.takeTurn(frame);
+  }
+
+  private nextTurn(frame: Frame): number {
+    this.turn ??= Math.floor(this.now / turnLength(frame)) + 1;
+    return this.turn;
+  }
+
+  private takeTurn(frame: Frame): void {
+    const turn = this.nextTurn(frame);
+    this.turn = turn + 1;
+    // After a rewind, the moves that were made before are replayed first.
+    const moves = frame.taken < frame.actions.length ? [] : movesOfTurn(frame, this.run.seed, turn);
+    if (moves.length > 0) void this.command({ kind: 'act', moves, at: this.now });
   }
 
   setPlaying(isPlaying: boolean): void {
@@ -228,6 +284,7 @@ export class Player {
   }
 
   insist(moves: readonly (Move | Press)[]): void {
+    this.hasRandomFaults = false;
     void this.command({ kind: 'act', moves, at: this.now });
   }
 
@@ -236,8 +293,9 @@ export class Player {
     void this.command({ kind: 'look' });
   }
 
-  showTab(tabs: Partial<Pick<Player, 'stateTab' | 'listTab'>>): void {
-    Object.assign(this, tabs);
+  showPanel(tab: Player['tab'], isOpen = true): void {
+    this.tab = tab;
+    this.isPanelOpen = isOpen;
     this.redraw();
   }
 
@@ -268,8 +326,11 @@ export class Player {
       const before = this.frame;
       const result = await this.simulator.execute({ command, filter: this.filter });
       if (result.kind !== 'done') return this.recover(result, before);
-      this.show(result.frame);
+      this.show(result.frame, command);
       if (command.kind === 'save' || command.kind === 'look') return result.saved;
+      if (before !== undefined && (command.kind === 'play' || command.kind === 'act'))
+        this.noteNews(before, result.frame);
+      else this.forgetTime();
       const { at, taken, actions, refusal, ending } = result.frame;
       const isFlowing = command.kind === 'play' && ending === undefined;
       this.now = isFlowing ? Math.max(at, this.now) : at;
@@ -281,9 +342,27 @@ export class Player {
     });
   }
 
-  private show(frame: Frame): void {
+  private show(frame: Frame, command?: Command): void {
+    const drops = command?.kind === 'act' ? command.moves.filter((it) => it.kind === 'drop') : [];
+    this.dropped = drops.flatMap((move) => ('type' in move && this.frame && messageNamed(this.frame, move)?.key) || []);
+    this.motion = command && motions[command.kind];
+    const hasFailed = (it: Frame | undefined) => it?.ending?.kind === 'failed';
+    if (hasFailed(frame) && !hasFailed(this.frame)) this.tab = 'explanation';
+    if (!hasFailed(frame) && this.tab === 'explanation') this.tab = 'events';
     this.frame = frame;
-    for (const { type, mark } of frame.messages) this.legend.set(type, mark);
+  }
+
+  private noteNews(before: Frame, frame: Frame): void {
+    const news = newsBetween(before, frame);
+    const at = performance.now();
+    const hasBeenRead = this.news === undefined || at - this.news.at > READING_TIME;
+    if (news !== undefined && (news.isMajor || hasBeenRead)) this.news = { text: news.text, at };
+  }
+
+  /** The run has jumped to another moment. */
+  private forgetTime(): void {
+    this.news = undefined;
+    this.turn = undefined;
   }
 
   private async reopen(moment: Moment | undefined, event?: number): Promise<void> {
@@ -295,6 +374,7 @@ export class Player {
     const result = await this.simulator.execute({ command, filter: this.filter });
     if (result.kind !== 'done') return moment === BEFORE_BOOTS ? undefined : this.recover(result, undefined);
     this.show(result.frame);
+    this.forgetTime();
     const { at, nextAt, ending } = result.frame;
     this.now = ending === undefined ? Math.max(at, Math.min(moment?.at ?? at, nextAt)) : at;
   }

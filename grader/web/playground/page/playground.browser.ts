@@ -1,15 +1,21 @@
 /** The playground as a component: it fills an element of a lab's page, or of a page of its own. */
 import { html, render } from 'lit-html';
 import type { PlayedRun, RunPosition } from '../frame.ts';
-import type { Size } from '../geometry.ts';
 import type { PageProgram } from '../inputs.ts';
 import { toolbar } from './bars.browser.ts';
 import { ChallengeBoxes } from './challenges.browser.ts';
+import { playgroundContent } from './content.browser.ts';
 import { Player, type PlaygroundOptions } from './player.browser.ts';
 import { listenForShortcuts } from './shortcuts.browser.ts';
-import { playgroundContent } from './stage.browser.ts';
 
 export type { PlaygroundOptions };
+
+interface Start {
+  readonly part?: string | undefined;
+  readonly challenge?: string | undefined;
+  /** Runs a world for one of these parts under random faults: "ABC". */
+  readonly faults?: string | undefined;
+}
 
 export class PlaygroundView {
   private readonly root = document.createElement('div');
@@ -19,14 +25,6 @@ export class PlaygroundView {
   private isFrameRequested = false;
   /** When the last animation frame was drawn. Undefined if the clock was not running then. */
   private drawnAt: number | undefined;
-  /** The element that holds the cluster, which is laid out to fit its size. */
-  private drawing: Element | null = null;
-  private size: Size | undefined;
-  private readonly resizes = new ResizeObserver(([entry]) => {
-    if (entry === undefined || entry.contentRect.width === 0) return;
-    this.size = entry.contentRect;
-    this.requestFrame();
-  });
 
   /** Runs nothing yet. The playground is as high as `element`, which therefore needs a height. */
   constructor(element: HTMLElement, options: PlaygroundOptions) {
@@ -35,7 +33,7 @@ export class PlaygroundView {
     this.root.className = 'playground';
     this.root.tabIndex = -1; // a click anywhere in it gives it the shortcuts
     element.append(this.root);
-    listenForShortcuts(this.root, this.player, { isVisible: () => this.isVisible, update: () => this.update() });
+    listenForShortcuts(this.root, this.player, () => this.isVisible);
   }
 
   /** Later calls replay the same actions with the new program. */
@@ -44,10 +42,19 @@ export class PlaygroundView {
   }
 
   /** Opens a challenge, or the first world for a part. A world waits for `setProgram`. */
-  start({ part, challenge }: { readonly part?: string | undefined; readonly challenge?: string | undefined } = {}) {
+  start({ part, challenge, faults }: Start = {}): void {
+    if (faults !== undefined) return this.startWithFaults(faults);
     const { worlds, challenges } = this.player.options.menu;
     const world = worlds.find(({ parts }) => parts.includes(part ?? '')) ?? worlds[0];
     this.player.start(challenges.find(({ id }) => id === challenge)?.id ?? world?.test ?? '');
+  }
+
+  /** The later a world comes, the more of the lab it uses. */
+  private startWithFaults(parts: string): void {
+    const { worlds } = this.player.options.menu;
+    const own = worlds.filter((world) => [...parts].some((part) => world.parts.includes(part)));
+    const world = own.findLast(({ suitsFaults }) => suitsFaults) ?? own.at(-1) ?? worlds[0];
+    this.player.startWithFaults(world?.test ?? '');
   }
 
   /** Opens a counterexample or a saved run, paused just after an event, or at a position. Default: at its end. */
@@ -84,15 +91,7 @@ export class PlaygroundView {
   private update(): void {
     const { player } = this;
     if (player.chosen === undefined) return;
-    const content = player.challenge ? this.challenges.of(player.challenge) : playgroundContent(player, this.size);
+    const content = player.challenge ? this.challenges.of(player.challenge) : playgroundContent(player);
     render(html`${toolbar(player)}${content}`, this.root);
-    this.observe(this.root.querySelector('.drawing'));
-  }
-
-  private observe(drawing: Element | null): void {
-    if (drawing === this.drawing) return;
-    this.drawing = drawing;
-    this.resizes.disconnect();
-    if (drawing !== null) this.resizes.observe(drawing);
   }
 }

@@ -1,21 +1,15 @@
 /** The keyboard shortcuts. A page may have other uses for the same keys. */
+import { messageOffers, nodeOffers, type Offer } from '../moves.ts';
 import { type Player, speeds } from './player.browser.ts';
 
-interface View {
-  readonly isVisible: () => boolean;
-  /** Draws now, without waiting for the next animation frame. */
-  readonly update: () => void;
-}
-
-export function listenForShortcuts(root: HTMLElement, player: Player, { isVisible, update }: View): void {
+export function listenForShortcuts(root: HTMLElement, player: Player, isVisible: () => boolean): void {
   addEventListener('keydown', (event) => {
     const { target } = event;
     if (!isVisible() || player.challenge !== undefined) return;
     if (!(target instanceof HTMLElement || target instanceof SVGElement)) return;
     const isMine = root.contains(target) || surrounds(target, root);
     if (!isMine || isForControl(event, target)) return;
-    update(); // the previous key may have selected another node, which has other buttons
-    if (runShortcut(event, root, player)) event.preventDefault();
+    if (runShortcut(event, player)) event.preventDefault();
   });
 
   // After a click with the mouse, Space and the arrow keys should still steer the run, and not operate that control.
@@ -54,12 +48,25 @@ function ariaKeyName(key: string): string {
   return key.length === 1 ? key.toUpperCase() : key;
 }
 
+/** What can be done to the selected message, or else to the selected node. */
+function offersOfSelection(player: Player): readonly Offer[] {
+  const { frame } = player;
+  if (frame === undefined) return [];
+  const message = frame.messages.find(({ key }) => key === player.message);
+  if (message !== undefined) return messageOffers(frame, message);
+  const node = frame.nodes.find(({ id }) => id === player.node) ?? frame.nodes[0];
+  return node === undefined ? [] : Object.values(nodeOffers(frame, node)).flat();
+}
+
 /** Returns whether the key is a shortcut. */
-function runShortcut({ key, shiftKey }: KeyboardEvent, root: HTMLElement, player: Player): boolean {
+function runShortcut({ key, shiftKey }: KeyboardEvent, player: Player): boolean {
   const { nodes = [], messages = [] } = player.frame ?? {};
   const name = ariaKeyName(key);
-  const button = root.querySelector<HTMLElement>(`[aria-keyshortcuts="${CSS.escape(name)}"]`);
-  if (button !== null) button.click();
+  const offer = offersOfSelection(player).find((it) => it.key === name && it.moves.length > 0);
+  if (offer !== undefined) player.act(...offer.moves);
+  else if (name === 'Space') player.setPlaying(!player.isPlaying);
+  else if (name === 'ArrowLeft' || name === 'ArrowRight')
+    void player.go({ kind: name === 'ArrowLeft' ? 'back' : 'forward' });
   else if (/^[1-9]$/.test(key)) player.select(nodes[Number(key) - 1]?.id);
   else if (/^[-+=]$/.test(key)) player.setSpeed(speeds[speeds.indexOf(player.speed) + (key === '-' ? -1 : 1)]);
   else if (name === 'M') {

@@ -1,6 +1,8 @@
 /** What the page has to say: why the run has ended, and what is wrong with the program. */
 import { html, nothing } from 'lit-html';
 import { explanationOf } from '../../../views/reports/explanation.ts';
+import { banner } from '../../stage/banner.browser.ts';
+import { bannerOf } from '../../stage/violation.ts';
 import type { Ending, Frame } from '../frame.ts';
 import { assumptionOf } from '../restrictions.ts';
 import type { Player } from './player.browser.ts';
@@ -44,18 +46,29 @@ function ended(player: Player, ending: Ending) {
       ? html`<p class="card won">${finished}</p>`
       : html`<p class="card">The run has reached its event limit. Rewind it, or start again.</p>`;
   }
-  const { counterexample, engineNote } = ending;
-  const { menu } = player.options;
-  const [last] = counterexample.events;
-  const isTodo = last?.kind === 'handler' && last.nodeError?.kind === 'todo';
+  if (ending.counterexample.property !== null) return nothing; // it has a banner
+  const [last] = ending.counterexample.events;
+  if (last?.kind !== 'handler' || last.nodeError?.kind !== 'todo')
+    return html`<div class="card failed"><h2>The program failed</h2>${explanation(player, ending)}</div>`;
+  const { challenges } = player.options.menu;
+  const meanwhile = challenges.length === 0 ? '' : ' Until then, try a challenge from the menu: it needs no code.';
+  return html`<div class="card"><h2>This step is still to do</h2>${explanation(player, ending)}
+    <p>Once you have written it, the run starts again.${meanwhile}</p></div>`;
+}
+
+type Failure = Extract<Ending, { kind: 'failed' }>;
+
+/** Undefined unless the run has violated a rule. An exception violates none. */
+export const violationIn = ({ ending }: Frame): Failure | undefined =>
+  ending?.kind === 'failed' && ending.counterexample.property !== null ? ending : undefined;
+
+export function failureBanner(frame: Frame) {
+  const violation = violationIn(frame);
+  return violation && banner(bannerOf(violation.counterexample));
+}
+
+export function explanation(player: Player, { counterexample, engineNote }: Failure) {
   const rows = explanationOf(counterexample, { folder: player.program?.folder ?? '' });
   if (engineNote !== undefined) rows.push({ term: 'JavaScript says', text: engineNote });
-  const title = isTodo ? 'This step is still to do' : (counterexample.property ?? 'The program failed');
-  const challenges =
-    menu.challenges.length === 0 ? '' : ' Until then, try a challenge from the menu: it needs no code.';
-  return html`<div class="card ${isTodo ? '' : 'failed'}">
-    <h2>${counterexample.property === null ? title : html`The run violates <code>${title}</code>`}</h2>
-    <dl>${rows.map(({ term, text }) => html`<dt>${term}</dt><dd>${withLinks(player, text)}</dd>`)}</dl>
-    ${isTodo ? html`<p>Once you have written it, the run starts again.${challenges}</p>` : nothing}
-  </div>`;
+  return html`<dl>${rows.map(({ term, text }) => html`<dt>${term}</dt><dd>${withLinks(player, text)}</dd>`)}</dl>`;
 }

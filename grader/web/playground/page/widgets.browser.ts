@@ -6,7 +6,7 @@ import type { Mark } from '../frame.ts';
 
 const keyNames: { readonly [key: string]: string } = { ArrowLeft: '←', ArrowRight: '→' };
 
-/** `key`: a shortcut, named as in `aria-keyshortcuts`. `shortcuts.browser.ts` finds the button by that attribute. */
+/** `key`: a shortcut, named as in `aria-keyshortcuts`. */
 export const keyHint = (key: string | undefined) =>
   key === undefined ? nothing : html`<kbd aria-hidden="true">${keyNames[key] ?? key}</kbd>`;
 

@@ -1,6 +1,6 @@
 /** Chooses where the nodes stand if a run's own world does not say. */
 import type { NodePlan } from '../../engine/simulator/plan.ts';
-import type { Layout, PlaygroundWorld } from '../../grading/course/playground.ts';
+import type { Layout, PlaygroundWorld } from './playground.ts';
 
 /** Beyond these, a ring is easier to read. */
 const GROUPS_MAX = 3;
