@@ -5,9 +5,11 @@ import { describeEvent, describeUntimed } from '../../engine/trace/describe.ts';
 import { type Details, withDetails } from '../../engine/trace/details.ts';
 import type { TraceEvent } from '../../engine/trace/events.ts';
 import { isIdleEvent } from '../../engine/trace/idle.ts';
+import type { StageDescription } from '../../engine/trace/stage.ts';
 import type { Composite } from '../../engine/trace/values.ts';
 import type { Tracer, Tracing } from '../../engine/tracer/tracer.ts';
 import { EVENTS_MAX, type FrameEvent } from './frame.ts';
+import { sentenceOf } from './sentences.ts';
 
 export type TracerOf = (tracing: Omit<Tracing, 'files'>) => Tracer;
 
@@ -28,9 +30,10 @@ const SEARCHED_MAX = 10_000;
 interface Entry {
   readonly step: number;
   readonly isUntimed: boolean;
-  /** These two are computed when they are first needed. */
+  /** These three are computed when they are first needed. */
   isIdle?: boolean;
   text?: string;
+  sentence?: string;
 }
 
 export class EventLog {
@@ -43,6 +46,11 @@ export class EventLog {
   /** Whether the running handler has never been traced. */
   private isNew = false;
   private before: { readonly event: number; readonly node: NodeId; readonly fields: Composite } | undefined;
+  private readonly stage: StageDescription | undefined;
+
+  constructor(stage: StageDescription | undefined) {
+    this.stage = stage;
+  }
 
   /**
    * Starts a new simulation of the run, and returns its backend if it is traced. `isShown`: whether the next frame may
@@ -85,9 +93,9 @@ export class EventLog {
   }
 
   /** The latest events that pass the filter, newest first. */
-  find({ text, node, showsIdle }: EventFilter, most = EVENTS_MAX): FrameEvent[] {
+  find({ text: search, node, showsIdle }: EventFilter, most = EVENTS_MAX): FrameEvent[] {
     const found: FrameEvent[] = [];
-    const wanted = text.trim().toLowerCase();
+    const wanted = search.trim().toLowerCase();
     const oldest = Math.max(0, this.events.length - SEARCHED_MAX);
     for (let n = this.events.length - 1; n >= oldest && found.length < most; n--) {
       const event = this.events[n] as TraceEvent; // `n` is in range
@@ -98,7 +106,9 @@ export class EventLog {
       if (entry.isIdle && !showsIdle && wanted === '') continue;
       const describe = entry.isUntimed ? describeUntimed : describeEvent;
       entry.text ??= describe(this.detailed(event));
-      if (entry.text.toLowerCase().includes(wanted)) found.push({ n, step: entry.step, text: entry.text });
+      entry.sentence ??= sentenceOf(event, this.stage);
+      const { step, sentence, text } = entry;
+      if (`${sentence} ${text}`.toLowerCase().includes(wanted)) found.push({ n, step, sentence, text });
     }
     return found;
   }

@@ -86,7 +86,8 @@ const FrameMessage = object({
 });
 export type FrameMessage = Static<typeof FrameMessage>;
 
-const FrameEvent = object({ n: Count, step: Count, text: Type.String() });
+/** `sentence` is short, and has the words of the stage. `text` has all that the event did. */
+const FrameEvent = object({ n: Count, step: Count, sentence: Type.String(), text: Type.String() });
 export type FrameEvent = Static<typeof FrameEvent>;
 
 /** Moves that a world rules out. */
@@ -147,8 +148,6 @@ export const Frame = object({
   events: list(FrameEvent, EVENTS_MAX),
   /** The very latest, whether or not it passes. */
   latest: optional(FrameEvent),
-  /** That event as one short sentence, in the words of the stage. */
-  sentence: Type.String(),
   restrictions: list(Restriction),
   /** The kinds of actions so far that the lab's model rules out. */
   outsideModel: list(Type.String()),

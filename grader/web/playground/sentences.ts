@@ -9,9 +9,8 @@ import { messageNamed } from './moves.ts';
 
 const listed = (items: readonly string[]): string => new Intl.ListFormat('en-GB').format(items);
 
-/** For someone who steps through the run. The list of events has the details. */
-export function sentenceOf(event: TraceEvent | undefined, stage: StageDescription | undefined): string {
-  if (event === undefined) return 'Nothing has happened yet.';
+/** For someone who steps through the run. */
+export function sentenceOf(event: TraceEvent, stage: StageDescription | undefined): string {
   if (event.kind === 'handler') return causeOf(event, stage);
   if (event.kind === 'lost') {
     const { words } = phraseOf(event.message, stage);

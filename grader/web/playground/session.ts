@@ -37,7 +37,6 @@ import {
 } from './frame.ts';
 import type { Press } from './move-names.ts';
 import { busyRestriction, worldRestrictions } from './restrictions.ts';
-import { sentenceOf } from './sentences.ts';
 import { worldView } from './view.ts';
 
 export type LabManifest = Parameters<typeof counterexampleOf>[3];
@@ -76,7 +75,7 @@ export class Session {
   private world!: ManualWorld; // these are set by `restart`
   private judged!: ReturnType<typeof watchRun>['judged'];
   private state!: RunState;
-  private readonly log = new EventLog();
+  private readonly log: EventLog;
   private step = 0;
   /** The step that the last `seek` was heading for. */
   private sought = 0;
@@ -88,6 +87,7 @@ export class Session {
 
   constructor(setup: SessionSetup) {
     this.setup = setup;
+    this.log = new EventLog(setup.stage);
     this.restart(setup.run.actions);
   }
 
@@ -169,7 +169,6 @@ export class Session {
       layout: setup.layout,
       events: log.find(filter),
       latest: log.find(ALL_EVENTS, 1)[0],
-      sentence: sentenceOf(log.events.at(-1), setup.stage),
       restrictions: this.restrictionsIn(view),
       step: this.step,
       steps: this.furthest,

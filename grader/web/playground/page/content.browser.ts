@@ -33,7 +33,7 @@ function headline(player: Player, frame: Frame) {
   const playing = hasRandomFaults
     ? 'Your program is running, and faults will strike at random.'
     : 'The run is playing.';
-  const text = isClockRunning ? (news?.text ?? playing) : frame.sentence;
+  const text = isClockRunning ? (news?.text ?? playing) : (frame.latest?.sentence ?? 'Nothing has happened yet.');
   return html`<p class="play-sentence" role="status" aria-live=${isClockRunning ? 'off' : 'polite'}>${text}</p>`;
 }
 

@@ -69,7 +69,7 @@ function eventList(player: Player, { events, latest }: Frame) {
   const listed = (addsLatest ? [latest, ...events] : events).toReversed(); // time flows down, as in a diagram
   if (listed.length === 0)
     return html`<p class="key">${latest ? 'No event matches.' : 'Nothing has happened yet.'}</p>`;
-  const item = ({ n, step, text }: FrameEvent) => {
+  const item = ({ n, step, sentence, text }: FrameEvent) => {
     const [, label = '', rest = text] = /^(#\d+(?: [\d.]+ ms)?)(.*)$/s.exec(text) ?? [];
     const current = n === latest?.n && !isClockRunning;
     const rewind = ({ currentTarget }: Event) => {
@@ -78,10 +78,12 @@ function eventList(player: Player, { events, latest }: Frame) {
       button.closest('.log')?.scrollTo(0, 0);
       player.go({ kind: 'seek', step });
     };
-    return html`<li class=${classMap({ current, idle: current && addsLatest === true })}><button type="button"
-      title=${text} @click=${rewind}><i>${label}</i>${rest}</button></li>`;
+    // A student who has added a print wants to read it.
+    const isInFull = current || text.includes(' prints: ');
+    return html`<li class=${classMap({ current, 'in-full': isInFull })}><button type="button" title=${text}
+      @click=${rewind}><i>${label}</i> <b>${sentence}</b> <small>${rest}</small></button></li>`;
   };
-  return html`<div class=${classMap({ log: true, paused: !isClockRunning })}>
+  return html`<div class="log">
     <ul class="events">${repeat(listed, ({ n }) => n, item)}</ul>
   </div>`;
 }

@@ -6,6 +6,9 @@ import { messageMenu, nodeMenu } from './menus.browser.ts';
 import type { Player } from './player.browser.ts';
 import { violationIn } from './verdict.browser.ts';
 
+/** More nodes than this have no room for a button that fires a timer early. */
+const FEW_NODES = 3;
+
 export function sceneOf(player: Player, frame: Frame): Scene {
   const { layout, cuts, ending } = frame;
   const heal = { label: 'Heal', moves: healing(frame) };
@@ -49,12 +52,12 @@ function conditionOf({ hasStarted, isPaused, waiting }: FrameNode): string | und
   return hasStarted ? undefined : 'not started';
 }
 
-/** The menu has the rest, including those that the world rules out. A timer that fires by itself is a dial. */
+/** The menu has the rest, including those that the world rules out. */
 function commonMoves(player: Player, frame: Frame, node: FrameNode): SceneMove[] {
   const { power, pause, requests, timers } = nodeOffers(frame, node);
   const candidates = [
     node.isPaused ? (['resume', 'restart', pause] as const) : (['request', 'request', requests[0]] as const),
-    ['timer', 'timer', frame.hasManualTimers ? timers[0] : undefined] as const,
+    ['timer', 'timer', frame.hasManualTimers || frame.nodes.length <= FEW_NODES ? timers[0] : undefined] as const,
     node.isUp ? (['crash', 'crash', power] as const) : (['restart', 'restart', power] as const),
   ];
   return candidates.flatMap(([name, icon, offer]) => {
