@@ -7,7 +7,7 @@ import { type Static, type TProperties, type TSchema, Type } from '@sinclair/typ
 import { Check } from '@sinclair/typebox/value';
 import type * as contract from '#contract';
 import type { Action as EngineAction } from '../../engine/simulator/actions.ts';
-import { FIELDS_MAX, OUTPUTS_MAX, SEATS_MAX, TILES_MAX } from '../../engine/trace/describe-stage.ts';
+import { OUTPUTS_MAX, SEATS_MAX, TILES_MAX } from '../../engine/trace/describe-stage.ts';
 import type {
   NodeError as EngineNodeError,
   Note as EngineNote,
@@ -15,6 +15,7 @@ import type {
 } from '../../engine/trace/events.ts';
 import type { Picture as EnginePicture } from '../../engine/trace/picture.ts';
 import type { NodeState as EngineNodeState, Phrase as EnginePhrase } from '../../engine/trace/stage.ts';
+import { FIELDS_MAX } from '../../engine/trace/stage-words.ts';
 import type { Choice as EngineChoice } from '../../engine/trace/transcript.ts';
 import type {
   Composite as EngineComposite,
