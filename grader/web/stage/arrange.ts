@@ -1,7 +1,7 @@
 /** Decides where the nodes stand. It gets their measured sizes, so it works for any contents. */
 import type { NodeId } from '#contract';
 import type { Layout } from '../../grading/course/playground.ts';
-import { collide, isInside, type Point, type Rect, type Size } from './geometry.ts';
+import { clamp, collide, isInside, type Point, type Rect, type Size } from './geometry.ts';
 
 /** The size of a node's memory and disk, and the room that its buttons take above, and its outputs below. */
 export interface NodeSize extends Size {
@@ -15,11 +15,11 @@ export interface Arrangement extends Size {
   readonly places: ReadonlyMap<NodeId, Point>;
 }
 
-export const MARGIN = 6;
+const MARGIN = 6;
 const SIDE_MARGIN = 22;
 const NODE_GAP = 10;
 /** Room for a node to grow, so that a first output or a longer log does not move the others. */
-const SLACK = 18;
+const SLACK = 24;
 /** The rest of the stage is for the envelopes. */
 const COVERED_MAX = 0.52;
 /** On a large screen, neighbours are at most this far apart. */
@@ -65,10 +65,19 @@ export function arrangeTaller(nodes: readonly NodeSize[], layout: Layout, box: S
   return undefined;
 }
 
+/** In a column, the room between a node and its envelopes. */
+export const COLUMN_ARROW = 18;
+
+/** How wide the nodes and the envelopes of a column are on a stage of this width. */
+export function columnWidths(stageWidth: number): { readonly node: number; readonly envelope: number } {
+  const envelope = 112;
+  return { envelope, node: Math.min(340, stageWidth - 2 * MARGIN - COLUMN_ARROW - envelope) };
+}
+
 /** For a phone: one below the other, on the left. `footer`: the room to leave below the last. */
 export function inColumn(nodes: readonly NodeSize[], box: Size, footer = 0): Arrangement {
   const needed = nodes.reduce((sum, it) => sum + it.above + it.height + it.below, footer);
-  const gap = Math.max(MARGIN, Math.min(2 * SLACK, (box.height - needed) / nodes.length));
+  const gap = Math.floor(clamp((box.height - needed) / nodes.length, 0, SLACK));
   const places = new Map<NodeId, Point>();
   let y = 0;
   for (const { id, above, height, below } of nodes) {

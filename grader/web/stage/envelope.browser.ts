@@ -1,8 +1,9 @@
 /** Draws one message. */
 import { html, nothing } from 'lit-html';
 import { classMap } from 'lit-html/directives/class-map.js';
-import { styleMap } from 'lit-html/directives/style-map.js';
-import { tintOf } from './node.browser.ts';
+import { tintOf } from './card.browser.ts';
+import { positioned } from './elements.browser.ts';
+import type { Point } from './geometry.ts';
 import type { SceneMessage } from './scene.ts';
 import { messageWords } from './words.ts';
 
@@ -10,7 +11,8 @@ export interface EnvelopeOptions {
   /** Takes the place of "s1 to s2", unless the message has a note. */
   readonly route?: string | undefined;
   readonly classes?: { readonly [name: string]: boolean };
-  readonly style?: { readonly [property: string]: string };
+  /** Its place on the stage, if it has one. */
+  readonly at?: Point | undefined;
   /** Opens its menu. */
   readonly open: () => void;
   /** Called when the pointer or the focus arrives or leaves. */
@@ -18,7 +20,7 @@ export interface EnvelopeOptions {
 }
 
 /** The button stays where it is, and only the paper in it travels, so input never waits for an animation. */
-export function envelope(message: SceneMessage, { route, classes, style = {}, open, point }: EnvelopeOptions) {
+export function envelope(message: SceneMessage, { route, classes, at, open, point }: EnvelopeOptions) {
   const { key, from, to, phrase, raw, note, move, menu, isLost = false, isSelected = false } = message;
   const onClick = ({ detail }: MouseEvent) => {
     if (menu !== undefined) open();
@@ -39,7 +41,7 @@ export function envelope(message: SceneMessage, { route, classes, style = {}, op
     <span class="stage-spoken">${move === undefined || menu !== undefined ? 'Message' : 'Deliver'} ${messageWords(message)}:</span>
     <span class="stage-raw">${move?.refusal === undefined ? nothing : html`<b>${move.refusal}</b> `}<code>${raw}</code></span>`;
   return html`<button type="button" class=${classMap({ 'stage-envelope': true, ...states, ...classes })}
-    style=${styleMap(style)} data-message=${key} data-move=${move?.name ?? nothing}
+    style=${positioned(at)} data-message=${key} data-move=${move?.name ?? nothing}
     aria-disabled=${!isPlayable || move?.refusal !== undefined ? 'true' : nothing}
     aria-current=${move?.isSuggested ? 'step' : nothing} aria-haspopup=${menu === undefined ? nothing : 'dialog'}
     @click=${onClick} @pointerenter=${() => point?.(true)} @pointerleave=${() => point?.(false)}>${content}</button>`;

@@ -3,10 +3,12 @@
  * long as it can. One that finds no place joins the stack at its receiver.
  */
 import type { NodeId } from '#contract';
+import { COLUMN_ARROW } from './arrange.ts';
 import {
   centreOf,
   clip,
   collide,
+  gapBetween,
   isInside,
   lengthOf,
   type Point,
@@ -49,10 +51,8 @@ const GRID = 8;
 const EDGE = 4;
 const GAP = { node: 8, envelope: 8, inColumn: 4 };
 const ARROW_MIN = 18;
-/** In a column, the room between a node and its envelopes. */
-export const COLUMN_ARROW = 18;
-/** In a column, how far below its receiver an envelope may end. */
-const COLUMN_OVERHANG = 22;
+/** A node that needs more room above it has buttons. */
+const CROWN_MAX = 28;
 /** A shorter wire looks cramped. */
 const WIRE_BEST = 38;
 /** How far the messages of one direction keep to the left of the line between their nodes. */
@@ -61,11 +61,11 @@ const LANE = 46;
 /** In pixels of wire that would be just as bad. */
 const COST = {
   throughNode: 500,
-  throughButtons: 160,
+  throughButtons: 100,
   throughEnvelope: 110,
   onTear: 300,
   underPointer: 150,
-  slanted: 24,
+  slanted: 40,
 };
 
 /**
@@ -92,7 +92,7 @@ export function placeEnvelopes(
     let best: Placed | undefined;
     let lowest = Number.POSITIVE_INFINITY;
     for (const rect of spotsFor(envelope, around)) {
-      if (!isFree(rect, around, rects)) continue;
+      if (leastCostOf(envelope, rect, around) >= lowest || !isFree(rect, around, rects)) continue;
       const candidate = wired(envelope, rect, around);
       const ownCost = around.isColumn ? rect.x + rect.y : costOfWires(candidate, around);
       if (ownCost >= lowest) continue; // the rest is slower to work out
@@ -127,7 +127,7 @@ function spotsFor(envelope: Envelope, around: Surroundings): Rect[] {
   if (!around.isColumn) return gridOf(envelope, around);
   const { width, height, to } = envelope;
   const { card, bounds } = nodeAt(to, around);
-  const bottom = bounds.y + bounds.height + COLUMN_OVERHANG;
+  const bottom = bounds.y + bounds.height - GAP.inColumn;
   const spots: Rect[] = [];
   for (let x = card.x + card.width + COLUMN_ARROW; x + width <= around.width; x += width + GAP.inColumn)
     for (let y = card.y; y + height <= bottom; y++) spots.push({ x, y, width, height });
@@ -155,14 +155,17 @@ function wired(envelope: Envelope, rect: Rect, around: Surroundings): Placed {
     return { envelope, rect, tail: undefined, arrow };
   }
   const [end, start] = segmentBetween(rect, nodeAt(from, around).card);
-  const arrow = segmentBetween(rect, nodeAt(to, around).card);
+  const { card, bounds } = nodeAt(to, around);
+  // An arrowhead behind the receiver's buttons could not be seen.
+  const isAboveButtons = card.y - bounds.y > CROWN_MAX && rect.y + rect.height < bounds.y;
+  const arrow = segmentBetween(rect, isAboveButtons ? bounds : card);
   const tail = from === to ? undefined : ([start, end] as const);
   return { envelope, rect, tail, arrow: isCut ? upTo(around.tear, arrow) : arrow };
 }
 
-/** The part of the arrow that lies before the tear. */
+/** The part of the arrow that lies before the tear. Without a tear, it stops halfway. */
 function upTo(tear: Segment | undefined, arrow: Segment): Segment {
-  if (tear === undefined) return arrow;
+  if (tear === undefined) return [arrow[0], pointAlong(arrow, 0.5)];
   const share = sideOf(arrow[0], tear) / (sideOf(arrow[0], tear) - sideOf(arrow[1], tear));
   const isCrossing = share > 0 && share < 1;
   return isCrossing ? [arrow[0], pointAlong(arrow, Math.max(0, share - GAP.node / lengthOf(arrow)))] : arrow;
@@ -175,6 +178,14 @@ function sideOf({ x, y }: Point, line: Segment): number {
 }
 
 const wiresOf = ({ tail, arrow }: Placed): Segment[] => (tail === undefined ? [arrow] : [tail, arrow]);
+
+/** A lower bound that is quick to work out, and rules out most of the stage. */
+function leastCostOf({ from, to }: Envelope, rect: Rect, around: Surroundings): number {
+  if (around.isColumn) return 0;
+  return (
+    (from === to ? 0 : gapBetween(rect, nodeAt(from, around).bounds)) + gapBetween(rect, nodeAt(to, around).bounds)
+  );
+}
 
 /** Short and straight wires are best. The first envelope of a link gets the place nearest to the receiver. */
 function costOfWires(placed: Placed, around: Surroundings): number {
@@ -200,7 +211,7 @@ function costOfCrossings(placed: Placed, around: Surroundings, others: readonly 
   let cost = 0;
   for (const [id, { card, bounds }] of around.nodes) {
     if (id !== from && id !== to && crosses(wires, bounds)) cost += COST.throughNode;
-    else if (crosses(wires, { ...bounds, height: card.y - bounds.y - 1 })) cost += COST.throughButtons;
+    else if (crosses(wires, { ...bounds, y: bounds.y - 1, height: card.y - bounds.y })) cost += COST.throughButtons;
   }
   for (const other of others) {
     if (other.envelope.from === from && other.envelope.to === to) continue;

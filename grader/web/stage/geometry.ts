@@ -29,6 +29,13 @@ export const pointAlong = ([from, to]: Segment, share: number): Point => ({
 export const collide = (a: Rect, b: Rect, gap = 0): boolean =>
   a.x < b.x + b.width + gap && b.x < a.x + a.width + gap && a.y < b.y + b.height + gap && b.y < a.y + a.height + gap;
 
+/** The shortest distance between them. */
+export function gapBetween(a: Rect, b: Rect): number {
+  const across = Math.max(0, a.x - b.x - b.width, b.x - a.x - a.width);
+  const down = Math.max(0, a.y - b.y - b.height, b.y - a.y - a.height);
+  return Math.sqrt(across * across + down * down);
+}
+
 export const isInside = ({ x, y, width, height }: Rect, box: Size): boolean =>
   x >= 0 && y >= 0 && x + width <= box.width && y + height <= box.height;
 

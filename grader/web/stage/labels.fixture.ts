@@ -22,6 +22,7 @@ const FIND_PROBLEMS = `(selector) => {
     const spare = line.height < 2 * size ? Math.max(0, line.height - 0.8 * size) / 2 : 0;
     const box = { left: line.left, right: line.right, top: line.top + spare, bottom: line.bottom - spare };
     const seen = { ...box };
+    const hangsOver = element.closest('.stage-unequal') !== null; // it has a background of its own
     const scrolls = { X: false, Y: false };
     for (let outer = element; outer !== null && outer !== document.body; outer = outer.parentElement) {
       const bounds = outer.getBoundingClientRect();
@@ -30,7 +31,7 @@ const FIND_PROBLEMS = `(selector) => {
       for (const axis of ['X', 'Y']) {
         const overflow = style['overflow' + axis];
         scrolls[axis] ||= overflow === 'auto' || overflow === 'scroll';
-        const isLimit = overflow === 'visible' ? outer.matches(SHAPES) : !scrolls[axis];
+        const isLimit = overflow === 'visible' ? outer.matches(SHAPES) && !hangsOver : !scrolls[axis];
         if (isLimit && sticksOut(box, bounds, axis)) problems.add('"' + text + '" is cut off by .' + outer.className);
         const [start, end] = axis === 'X' ? ['left', 'right'] : ['top', 'bottom'];
         if (overflow === 'visible') continue;
