@@ -37,7 +37,8 @@ export function card(node: SceneNode, options: CardOptions) {
   const authority = isUp ? role.authority : undefined;
   const [inMemory, onDisk] =
     form === 'tiny' ? tinyFields(fields) : [fieldsIn('memory', fields), fieldsIn('disk', fields)];
-  const lost = html`<p class="stage-lost">${node.condition === undefined ? html`${icon('crash')}memory lost` : nothing}</p>`;
+  const loss = node.condition === undefined ? html`${icon('crash')}memory lost` : nothing;
+  const lost = form === 'tiny' ? nothing : html`<p class="stage-lost" aria-hidden="true">${loss}</p>`;
   const memory = form === 'tiny' && inMemory.length === 0 ? nothing : row('memory', inMemory, options);
   return html`<div class=${classMap({ 'stage-card': true, 'is-down': !isUp, [`authority-${authority}`]: true })}>
     ${authority === undefined ? nothing : crown}
@@ -46,7 +47,7 @@ export function card(node: SceneNode, options: CardOptions) {
         <p aria-hidden="true"><b>${id}</b> <span>${conditionOf(node)}</span></p>
         ${inHeading ?? dial(node, options.now)}
       </div>
-      ${isUp ? memory : form === 'tiny' ? nothing : lost}
+      ${isUp ? memory : lost}
     </div>
     <div class="stage-disk">${row('disk', onDisk, options)}</div>
   </div>`;
@@ -135,7 +136,8 @@ function shape(value: StageValue, { blamedSenders }: CardOptions) {
 function tile({ term, text, isCommitted = false }: Tile) {
   const tint = term === undefined ? 'is-plain' : tintOf(term);
   return html`<span class=${classMap({ 'stage-tile': true, [tint]: true, 'is-committed': isCommitted })}
-    >${term === undefined ? nothing : html`<b>${term}</b>`}${text === undefined ? nothing : html`<span>${text}</span>`}</span>`;
+    >${term === undefined ? nothing : html`<b>${term}</b>`}
+    ${text === undefined ? nothing : html`<span>${text}</span>`}</span>`;
 }
 
 function dial({ timer, isUp }: SceneNode, now: number | undefined) {
@@ -144,7 +146,8 @@ function dial({ timer, isUp }: SceneNode, now: number | undefined) {
   // A stroke as wide as the circle makes a slice of a pie.
   return html`<svg class="stage-dial" viewBox="-12 -12 24 24" aria-hidden="true">${svg`<title>${timer.name}</title>
     <circle r="10.5" stroke-width="1.5"/>
-    <circle class="stage-slice" r="4" stroke-width="8" pathLength="1" stroke-dasharray="${left} 1" transform="rotate(-90)"/>`}
+    <circle class="stage-slice" r="4" stroke-width="8" pathLength="1"
+      stroke-dasharray="${left} 1" transform="rotate(-90)"/>`}
   </svg>`;
 }
 

@@ -36,10 +36,12 @@ export function envelope(message: SceneMessage, { route, classes, at, open, poin
   };
   const seal =
     phrase.seal === undefined ? nothing : html`<span class="stage-seal ${tintOf(phrase.seal)}">${phrase.seal}</span>`;
+  const verb = move === undefined || menu !== undefined ? 'Message' : 'Deliver';
+  const refusal = move?.refusal === undefined ? nothing : html`<b>${move.refusal}</b> `;
   const content = html`<span class="stage-paper" aria-hidden="true">${flap}${seal}
       <b>${phrase.words}</b><small>${note ?? route ?? `${from} to ${to}`}</small></span>
-    <span class="stage-spoken">${move === undefined || menu !== undefined ? 'Message' : 'Deliver'} ${messageWords(message)}:</span>
-    <span class="stage-raw">${move?.refusal === undefined ? nothing : html`<b>${move.refusal}</b> `}<code>${raw}</code></span>`;
+    <span class="stage-spoken">${verb} ${messageWords(message)}:</span>
+    <span class="stage-raw">${refusal}<code>${raw}</code></span>`;
   return html`<button type="button" class=${classMap({ 'stage-envelope': true, ...states, ...classes })}
     style=${positioned(at)} data-message=${key} data-move=${move?.name ?? nothing}
     aria-disabled=${!isPlayable || move?.refusal !== undefined ? 'true' : nothing}

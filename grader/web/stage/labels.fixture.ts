@@ -14,7 +14,8 @@ const FIND_PROBLEMS = `(selector) => {
     ? box.left < outer.left - 1 || box.right > outer.right + 1
     : box.top < outer.top - 1 || box.bottom > outer.bottom + 1;
   const overlap = (a, b) =>
-    Math.min(a.right, b.right) - Math.max(a.left, b.left) > 1 && Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > 1;
+    Math.min(a.right, b.right) - Math.max(a.left, b.left) > 1 &&
+    Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > 1;
 
   function check(text, element, line) {
     // A line's box is higher than its letters.
@@ -39,7 +40,8 @@ const FIND_PROBLEMS = `(selector) => {
         seen[end] = Math.min(seen[end], bounds[end]);
       }
     }
-    if (!scrolls.X && sticksOut(box, { left: 0, right: innerWidth }, 'X')) problems.add('"' + text + '" is off the screen');
+    if (!scrolls.X && sticksOut(box, { left: 0, right: innerWidth }, 'X'))
+      problems.add('"' + text + '" is off the screen');
     labels.push({ text, element, box: seen });
   }
 
