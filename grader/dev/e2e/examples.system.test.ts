@@ -69,7 +69,7 @@ test('the code in the reference compiles and runs in a new lab', { timeout: 600_
   expect(await lockstepIn(root, 'new 20-name')).toMatch(succeeds);
   const examples = examplesIn('grader/docs/lab-reference.md', 'ts');
   // `init.test.ts` checks that those about registers are quoted from the ABD lab.
-  const [protocol, violation, overdue, cause, world, trigger, hidden = '', liberty, picture = '', ...untested] =
+  const [protocol, violation, overdue, cause, world, trigger, hidden = '', liberty, picture = '', stage = '', ...untested] =
     examples.filter((code) => !/register/i.test(code));
   expect(untested).toEqual([]);
 
@@ -88,6 +88,7 @@ test('the code in the reference compiles and runs in a new lab', { timeout: 600_
       [`${tests}/public.suite.ts`, `${suite}export { properties, protocol, world };`],
       [`${tests}/index.ts`, "export * from './public.suite.ts';"],
       [`${tests}/picture.ts`, picture],
+      [`${tests}/stage.ts`, stage],
       ['solutions/20-name/tests/index.ts', hidden],
     ]),
   );

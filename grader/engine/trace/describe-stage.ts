@@ -49,7 +49,7 @@ export function phraseOf(message: Json, lab: StageDescription = {}): Phrase {
     const phrase = lab.message?.(message);
     if (phrase === undefined) return undefined;
     const { words, seal } = typeof phrase === 'string' ? { words: phrase, seal: undefined } : phrase;
-    return { words: clipped(words, PHRASE_MAX), ...(Number.isFinite(seal) && { seal }) };
+    return { words: clipped(words, PHRASE_MAX), ...(isFiniteNumber(seal) && { seal: withoutMinusZero(seal) }) };
   });
   return described ?? { words: clipped(typeOf(message) || short(message, PHRASE_MAX), PHRASE_MAX) };
 }
@@ -59,10 +59,10 @@ export const requestLabel = (request: Json, lab: StageDescription = {}): string 
 
 /** The label of the button that fires this timer. */
 export const timerLabel = (name: string, lab: StageDescription = {}): string =>
-  clipped(attempt(() => lab.timer?.(name)) ?? `Fire ${name}`, PHRASE_MAX);
+  attempt(() => boundedText(lab.timer?.(name), PHRASE_MAX)) ?? clipped(`Fire ${name}`, PHRASE_MAX);
 
 function wordsFor(value: Json, describe: ((value: Json) => string | undefined) | undefined): string {
-  return clipped(attempt(() => describe?.(value)) ?? short(value, VALUE_MAX), VALUE_MAX);
+  return attempt(() => boundedText(describe?.(value), VALUE_MAX)) ?? asRaw(value);
 }
 
 /** A description is written with a correct program in mind, so a wrong one may make it throw. */
@@ -100,6 +100,9 @@ function namedParts(name: string, value: Json): (readonly [string, Json])[] {
   return isRecord(value) ? Object.entries(value) : [[name, value]];
 }
 
+const boundedText = (text: string | undefined, max: number): string | undefined =>
+  text === undefined ? undefined : clipped(text, max);
+
 function boundedRole(role: string | StageRole | undefined): StageRole | undefined {
   if (role === undefined) return undefined;
   const { word, authority } = typeof role === 'string' ? { word: role, authority: undefined } : role;
@@ -121,32 +124,38 @@ function boundedValue(value: StageValue): StageValue {
   if (typeof value === 'string') return clipped(value, VALUE_MAX);
   switch (value?.kind) {
     case 'term':
-      if (!Number.isFinite(value.number)) return short(value.number ?? null, VALUE_MAX);
-      return { kind: 'term', number: value.number, ...(value.text && { text: clipped(value.text, LABEL_MAX) }) };
+      if (!Number.isFinite(value.number)) return clipped(value.number, VALUE_MAX);
+      return { kind: 'term', number: withoutMinusZero(value.number), ...(value.text && { text: clipped(value.text, LABEL_MAX) }) };
     case 'seats': {
-      const filled = value.filled.slice(0, SEATS_MAX).map((it) => clipped(it, LABEL_MAX));
+      const filled = Array.from(value.filled.slice(0, SEATS_MAX), (it) => clipped(it, LABEL_MAX));
       return { kind: 'seats', filled, needed: Math.min(SEATS_MAX, countOf(value.needed)) };
     }
     case 'tiles': {
-      const tiles = value.tiles.slice(-TILES_MAX).map(boundedTile);
+      const tiles = Array.from(value.tiles.slice(-TILES_MAX), boundedTile);
       const omitted = countOf(value.omitted) + value.tiles.length - tiles.length;
       return { kind: 'tiles', tiles, ...(omitted > 0 && { omitted }) };
     }
     default:
       // The description has passed on a program's value without looking at it.
-      return short(value ?? null, VALUE_MAX);
+      return clipped(value, VALUE_MAX);
   }
 }
 
 const boundedTile = ({ term, text, isCommitted }: Tile): Tile => ({
-  ...(Number.isFinite(term) && { term }),
+  ...(isFiniteNumber(term) && { term: withoutMinusZero(term) }),
   ...(text !== undefined && text !== '' && { text: clipped(text, VALUE_MAX) }),
   ...(isCommitted === true && { isCommitted }),
 });
+
+const isFiniteNumber = (value: unknown): value is number => Number.isFinite(value);
+
+/** JSON would turn it into 0. */
+const withoutMinusZero = (value: number): number => value + 0;
 
 const countOf = (value: number | undefined): number => (Number.isSafeInteger(value) ? Math.max(0, Number(value)) : 0);
 
 /** A program's string may be a megabyte long, so it is truncated before it is examined. */
 function clipped(text: Json, max: number): string {
-  return typeof text === 'string' ? shorten(harmless(text.slice(0, 4 * max)), max) : short(text ?? null, max);
+  const start = typeof text === 'string' ? text.slice(0, 4 * max) : short(text ?? null, max);
+  return shorten(harmless(start), max);
 }

@@ -6,6 +6,7 @@ import { panelsFile } from '../../web/page/panels-file.ts';
 import { buildFor, flawedProgram, loadLab, searchChallenge } from '../../web/playground/load-lab.ts';
 import { playAtRandom } from '../../web/playground/players.ts';
 import { checkRepair } from './check-repair.ts';
+import { loadStage, StageCheck } from './check-stage.ts';
 import type { LabCheck } from './lab-check.ts';
 
 const RANDOM_MOVES = 150;
@@ -26,11 +27,13 @@ export async function checkPlayground(
   for (const { id } of isFull ? alternatives : [])
     correct.set(`alternative ${id}`, await build({ kind: 'alternative', id }));
 
+  const stageCheck = new StageCheck(await loadStage(manifest.id));
   for (const [label, program] of correct) {
     for (const world of definition.worlds) {
       for (let seed = 1; seed <= (isFull ? games.full : games.usual); seed++) {
         const session = lab.playground.open({ test: `play-${world.id}`, seed, actions: [] }, program);
-        playAtRandom(session, seed, RANDOM_MOVES, world.outsideModel);
+        playAtRandom(session, seed, RANDOM_MOVES, world.outsideModel, () => stageCheck.checkNodes(session.nodes));
+        stageCheck.checkHistory(session.nodes, world.protocol);
         const { property, because } = session.counterexample() ?? {};
         if (because !== undefined)
           say(
@@ -40,6 +43,8 @@ export async function checkPlayground(
       }
     }
   }
+
+  for (const problem of stageCheck.problems) say(false, `tests/stage.ts: ${problem}`);
 
   for (const { id } of lab.playground.menu.challenges) {
     try {

@@ -6,7 +6,7 @@ import { rulesOut } from '../../grading/course/playground.ts';
 import type { Session } from './session.ts';
 
 /** Makes random moves, except those of the `forbidden` kinds, until the run ends. */
-export function playAtRandom(session: Session, seed: number, moves: number, forbidden: readonly string[] = []): void {
+export function playAtRandom(session: Session, seed: number, moves: number, forbidden: readonly string[] = [], afterMove = () => {}): void {
   const draw = drawFrom(seed);
   let draws = 0;
   const choose = <T>(from: readonly T[]) => draw.pick(from, draws++);
@@ -48,5 +48,6 @@ export function playAtRandom(session: Session, seed: number, moves: number, forb
     if (!forbidden.some((entry) => rulesOut(entry, move))) session.act([move], now);
     now += 1000 * msPerSecond * choose([0, 0.2, 0.5, 1, 3]);
     session.play(now);
+    afterMove();
   }
 }

@@ -14,7 +14,7 @@ import { blind } from '../../engine/simulator/observer.ts';
 import { RunState } from '../../engine/simulator/run-state.ts';
 import { phraseOf } from '../../engine/trace/describe-stage.ts';
 import type { TraceEvent } from '../../engine/trace/events.ts';
-import type { DrawPicture, Picture } from '../../engine/trace/picture.ts';
+import type { DrawPicture, NodeView, Picture } from '../../engine/trace/picture.ts';
 import type { StageDescription } from '../../engine/trace/stage.ts';
 import type { Transcript } from '../../engine/trace/transcript.ts';
 import { actionChoices, makeWorld, type WorldTest } from '../../grading/course/make-world.ts';
@@ -89,6 +89,11 @@ export class Session {
     this.setup = setup;
     this.log = new EventLog(setup.stage);
     this.restart(setup.run.actions);
+  }
+
+  /** The nodes as they are now. Later steps change these views. */
+  get nodes(): readonly NodeView[] {
+    return this.state.nodes;
   }
 
   /** Simulates up to this time, or as far as one frame allows. */
