@@ -69,8 +69,19 @@ test('the code in the reference compiles and runs in a new lab', { timeout: 600_
   expect(await lockstepIn(root, 'new 20-name')).toMatch(succeeds);
   const examples = examplesIn('grader/docs/lab-reference.md', 'ts');
   // `init.test.ts` checks that those about registers are quoted from the ABD lab.
-  const [protocol, violation, overdue, cause, world, trigger, hidden = '', liberty, picture = '', stage = '', ...untested] =
-    examples.filter((code) => !/register/i.test(code));
+  const [
+    protocol,
+    violation,
+    overdue,
+    cause,
+    world,
+    trigger,
+    hidden = '',
+    liberty,
+    picture = '',
+    stage = '',
+    ...untested
+  ] = examples.filter((code) => !/register/i.test(code));
   expect(untested).toEqual([]);
 
   const tests = 'labs/20-name/tests';

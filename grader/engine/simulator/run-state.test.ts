@@ -25,6 +25,15 @@ test('a crash keeps the initial storage, durable writes and the status, and lose
   expect(state.nodes[0]).toMatchObject({ isUp: true, outputs: [{ boot: 2, value: 'x' }] });
 });
 
+test('a lazy write becomes durable with the next forced write, unless a crash comes first', () => {
+  const state = stateOf('a');
+  state.add(handler('a', [append(1, false), append('lost', true)]));
+  expect(state.nodes[0]?.durable.log('log')).toEqual([1]);
+  state.add(crash('a'));
+  state.add(handler('a', [append(2, true), append(3, false)]));
+  expect(state.nodes[0]?.durable.log('log')).toEqual([1, 2, 3]);
+});
+
 test('effects and a status that arrive after their event are applied once', () => {
   const state = stateOf('a', 'b');
   const event = handler('a', [append(1, false)]);

@@ -125,7 +125,11 @@ function boundedValue(value: StageValue): StageValue {
   switch (value?.kind) {
     case 'term':
       if (!Number.isFinite(value.number)) return clipped(value.number, VALUE_MAX);
-      return { kind: 'term', number: withoutMinusZero(value.number), ...(value.text && { text: clipped(value.text, LABEL_MAX) }) };
+      return {
+        kind: 'term',
+        number: withoutMinusZero(value.number),
+        ...(value.text && { text: clipped(value.text, LABEL_MAX) }),
+      };
     case 'seats': {
       const filled = Array.from(value.filled.slice(0, SEATS_MAX), (it) => clipped(it, LABEL_MAX));
       return { kind: 'seats', filled, needed: Math.min(SEATS_MAX, countOf(value.needed)) };

@@ -6,7 +6,13 @@ import { rulesOut } from '../../grading/course/playground.ts';
 import type { Session } from './session.ts';
 
 /** Makes random moves, except those of the `forbidden` kinds, until the run ends. */
-export function playAtRandom(session: Session, seed: number, moves: number, forbidden: readonly string[] = [], afterMove = () => {}): void {
+export function playAtRandom(
+  session: Session,
+  seed: number,
+  moves: number,
+  forbidden: readonly string[] = [],
+  afterMove = () => {},
+): void {
   const draw = drawFrom(seed);
   let draws = 0;
   const choose = <T>(from: readonly T[]) => draw.pick(from, draws++);

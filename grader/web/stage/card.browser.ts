@@ -75,7 +75,8 @@ function tinyFields(fields: readonly StageField[]): [StageField[], StageField[]]
       });
   };
   const onlyInMemory = fields.filter((it) => it.memory !== undefined && (it.disk === undefined || differs(it)));
-  return [lineOf('memory', onlyInMemory), lineOf('disk', fieldsIn('disk', fields))];
+  const onDisk = fields.filter((it) => it.disk !== undefined);
+  return [lineOf('memory', onlyInMemory), lineOf('disk', onDisk)];
 }
 
 function abridged(value: StageValue): StageValue {

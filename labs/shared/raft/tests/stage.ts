@@ -139,8 +139,7 @@ function fields(view: View, nodes: readonly View[]): StageField[] {
   const everyone = nodes.map(({ node }) => node);
   const showsCommit = !showsVotes && commitIndex !== undefined && configuration === undefined;
   return [
-    ...termAndVote(view),
-    logField(view),
+    ...termAndVote(view).toSpliced(1, 0, logField(view)),
     ...(showsVotes ? votes(view, everyone) : []),
     ...(commitIndex === undefined && !showsVotes && leader ? [{ label: 'leader', memory: voteOf(leader) }] : []),
     ...(showsCommit ? [{ label: 'committed', memory: commitIndex === 0 ? 'nothing' : `up to ${commitIndex}` }] : []),
