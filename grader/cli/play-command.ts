@@ -15,7 +15,7 @@ export function playCommand({ add, context, end }: Commands): void {
   withProgram(add('play', "open the lab's page: watch your program run, and inject faults by hand"), 'run')
     .argument('[lab]', 'a number such as 06, part of a name, or a .lockstep file (default: your current lab)')
     .option('--part <letter>', 'start with a world for this part', partLetter)
-    .addOption(new Option('--challenge <id>', 'start with this challenge').conflicts('part'))
+    .addOption(new Option('--challenge <id>', 'play this challenge instead, on a page of its own').conflicts('part'))
     .addOption(new Option('--faults', 'watch your program run under random faults').conflicts('challenge'))
     .option('--port <n>', 'the port to serve the page on (default: a free one)', portNumber)
     .option('--no-open', 'print the address, but do not open a browser')

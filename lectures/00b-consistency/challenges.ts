@@ -43,6 +43,7 @@ export const challenges: ChapterChallenge[] = [
       'Let the write reach a but not b. Then read at a, and then at b.',
     ],
     limits: 'one write, and one read at each replica',
+    headline: 'A later read returns the older value',
     moral:
       'The replicas applied the write at different moments, so readers saw x go back in time. That could not happen ' +
       'with a single copy. A store that always behaves like one is called linearizable.',
@@ -66,9 +67,5 @@ export const challenges: ChapterChallenge[] = [
     goal: neverGoesBack,
     layout: { columns: [['c'], ['s'], ['a', 'b']] },
     hiddenFields: ['id'],
-    caption({ role, status, outputs }) {
-      if (role !== 'replica') return role;
-      return [`x = ${status.x}`, ...outputs.map(({ value }) => `read returned ${value.value}`)].join(', ');
-    },
   },
 ];

@@ -19,6 +19,7 @@ export const challenges: ChapterChallenge[] = [
       'Deliver the refusal to c, and then its new call to s.',
     ],
     limits: 'one call and one crash of the server',
+    headline: 'One call pays twice',
     moral:
       'The server executed the call, crashed, and refused a second copy. The client took that to mean that nothing ' +
       'had been paid, but a refusal says nothing about earlier attempts.',
@@ -35,9 +36,5 @@ export const challenges: ChapterChallenge[] = [
     requests: [{ at: 0, node: 'c', request: { type: 'pay' } }],
     crashes: { most: 1, among: ['s'] },
     goal: atMostOnce,
-    caption: ({ role, status, outputs }) =>
-      role === 'server'
-        ? `incarnation ${status.incarnation}, payments: ${outputs.length}`
-        : `knows incarnation ${status.incarnation}`,
   },
 ];

@@ -20,6 +20,7 @@ export const challenges: ChapterChallenge[] = [
       'Let p2 take over and broadcast y. Get p3’s x to p1 before either of them hears from p2.',
     ],
     limits: 'one handover, two broadcasts, and no reordering on a link',
+    headline: 'Two different orders of delivery',
     moral:
       'The old sequencer was still running, so two processes handed out position 1. A sequencer that seems to have ' +
       'crashed may only be slow.',
@@ -53,6 +54,7 @@ export const challenges: ChapterChallenge[] = [
       'Let p2 pay after it has received p1’s marker. Deliver that payment before p2’s own marker.',
     ],
     limits: 'one payment from each branch, one snapshot, and no duplicated messages',
+    headline: 'The snapshot shows too much money',
     moral:
       'p2’s payment overtook its marker, so the 20 was counted twice: in p2’s balance, and as money on its way. A ' +
       'marker separates earlier messages from later ones only if none can change places with it.',
@@ -67,7 +69,5 @@ export const challenges: ChapterChallenge[] = [
       { at: 0, node: 'p2', request: { type: 'pay', to: 'p1', amount: 20 } },
     ],
     goal: noMoneyCreated,
-    caption: ({ status: { balance, saved, inFlight } }) =>
-      `balance ${balance}, ${saved === null ? 'nothing saved' : `saved ${saved} + ${inFlight}`}`,
   },
 ];

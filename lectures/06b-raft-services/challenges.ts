@@ -20,6 +20,7 @@ export const challenges: ChapterChallenge[] = [
       'Elect s2, and finish its write. Then start the second read, and deliver the old reply.',
     ],
     limits: 'two reads at s1, and one election and one write at s2',
+    headline: 'A read returns a stale value',
     moral:
       's1 confirmed the second read with a reply to the first. A reply shows that its sender followed the leader ' +
       'when it was sent, not when it arrives.',
@@ -38,6 +39,5 @@ export const challenges: ChapterChallenge[] = [
       { at: 1, node: 's2', request: { type: 'write', value: 'new' } },
     ],
     goal: noStaleRead,
-    caption: ({ status: { role, term, log } }) => `${role}, term ${term}, log: ${log}`,
   },
 ];

@@ -55,6 +55,7 @@ export const challenges: ChapterChallenge[] = [
       'Deliver x to r1 and r2, and y to r3 and r4. Then deliver one prepare within each pair.',
     ],
     limits: 'the first two phases, in one view',
+    headline: 'Two backups disagree',
     moral: 'Two sets of three out of five may share just one replica, and here that was the liar.',
     fix:
       'Any two quorums must share a correct replica. With one faulty replica, quorums of three are enough for four ' +
@@ -64,10 +65,5 @@ export const challenges: ChapterChallenge[] = [
     network: 'set',
     stage,
     goal: agreement,
-    caption({ node, status }) {
-      if (node === PRIMARY) return 'lying primary';
-      if (status.accepted === null) return 'no vote yet';
-      return `${status.prepared ? 'prepared' : 'voted'} for ${status.accepted}`;
-    },
   },
 ];

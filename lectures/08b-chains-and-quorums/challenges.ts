@@ -61,6 +61,7 @@ export const challenges: ChapterChallenge[] = [
       'Finish c’s write with the help of b alone. Then begin and finish a’s write, and let c’s value reach a.',
     ],
     limits: 'each write once, and no crashes or duplicates',
+    headline: 'The earlier write has won',
     moral:
       'The later writer had not heard of the earlier write, and chose a lower tag. A majority acknowledged its ' +
       'write, but no read will return it.',
@@ -76,6 +77,5 @@ export const challenges: ChapterChallenge[] = [
       { at: 0, node: 'c', request: write(8) },
     ],
     goal: laterWriteKept,
-    caption: ({ status: { value, tag } }) => (value === null ? 'no value' : `value ${value}, tag ${tag}`),
   },
 ];

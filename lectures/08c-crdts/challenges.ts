@@ -19,6 +19,7 @@ export const challenges: ChapterChallenge[] = [
       'Let the addition reach b, and remove x there. Then deliver the removal to c before the addition.',
     ],
     limits: 'one addition at a, and one removal at b',
+    headline: 'The same updates, but different sets',
     moral:
       'The removal reached c first and found nothing to remove, so x stays there. Each link kept its messages in ' +
       'order, but these two came from different senders.',
@@ -34,6 +35,5 @@ export const challenges: ChapterChallenge[] = [
       { at: 2, node: 'b', request: { type: 'remove', value: 'x' } },
     ],
     goal: strongConvergence,
-    caption: ({ status }) => `set: ${status.value}`,
   },
 ];

@@ -11,6 +11,8 @@ import { save } from '../../grading/loader/save.ts';
 import { shortLab } from '../../views/reports/commands.ts';
 import { hang } from '../../views/reports/layout.ts';
 import { fragmentText } from '../../web/lab/local-data.ts';
+import { challengePath } from '../../web/playground/challenge/markup.ts';
+import { challengePage, serveChallengePages } from '../../web/playground/challenge/page.ts';
 import type { PlayedRun } from '../../web/playground/frame.ts';
 import { runIn } from '../../web/playground/inputs.ts';
 import { type LoadedLab, loadLab } from '../../web/playground/load-lab.ts';
@@ -21,13 +23,10 @@ import { loadLabForPage, serveLabPage } from '../lab-pages.ts';
 import { labOrCurrent } from '../logbook-file.ts';
 import { labOfTranscript, readTranscript, sourceFromLabel } from '../transcript-file.ts';
 
-interface View {
+export interface PlayArguments {
   readonly part?: string | undefined;
   readonly challenge?: string | undefined;
   readonly faults?: boolean | undefined;
-}
-
-export interface PlayArguments extends View {
   /** A lab, or a .lockstep file. */
   readonly what: string | undefined;
   /** Default: the file's program, or the student's. */
@@ -40,14 +39,14 @@ export interface PlayArguments extends View {
 const handedIn: ProgramSource = { kind: 'handed-in' };
 
 export async function play(args: PlayArguments, context: Context): Promise<ExitCode> {
-  const { terminal, signal } = context;
-  const say = (text: string) => terminal.out(`${hang('', text, terminal.width).join('\n')}\n`);
+  const { terminal } = context;
   const course = await context.course();
   const { what = '' } = args;
   const transcript = /\.lockstep($|[/\\])/i.test(what) ? readTranscript(what, context.cwd) : undefined;
   const manifest = transcript
     ? labOfTranscript(transcript, what, await course.labs())
     : await labOrCurrent(course, args.what);
+  if (args.challenge !== undefined) return playChallenge(manifest, args.challenge, args, context);
   const canRead = async (source: ProgramSource) => {
     try {
       return (await course.program(manifest, source)).files.size > 0;
@@ -60,7 +59,7 @@ export async function play(args: PlayArguments, context: Context): Promise<ExitC
   let source = args.source ?? (transcript ? sourceFromLabel(transcript.program) : handedIn);
   // A teacher's run names a program that students do not have.
   if (args.source === undefined && source.kind !== 'handed-in' && !(await canRead(source))) {
-    say(`The run was saved with a program that is not here (${transcript?.program}), so yours runs instead.`);
+    say(context, `The run was saved with a program that is not here (${transcript?.program}), so yours runs instead.`);
     source = handedIn;
   }
   const start = fragmentOf(lab, args);
@@ -68,9 +67,7 @@ export async function play(args: PlayArguments, context: Context): Promise<ExitC
     const read = await course.program(manifest, source);
     const program = await pageProgram(lab, read);
     const page = await standalonePage(lab, { program, saved, start });
-    const written = save(resolve(context.cwd, args.out), page);
-    if (written.kind === 'refused')
-      throw new UsageError(`${args.out} cannot be written: ${written.why}. Use --out to choose a writable folder.`);
+    writePage(args.out, page, context);
     const isOwn = program.folder.startsWith('solutions/') || read.standIns !== undefined;
     const references = isOwn ? [] : (manifest.reference ?? []).map(referenceName);
     const secrets = [
@@ -79,7 +76,10 @@ export async function play(args: PlayArguments, context: Context): Promise<ExitC
       ...(saved && !isPlayTest(saved.test) ? ['the hidden tests'] : []),
     ];
     const contents = new Intl.ListFormat('en-GB').format(secrets);
-    say(`The playground is in ${args.out}. It works offline. It contains ${contents}, so be careful where you put it.`);
+    say(
+      context,
+      `The playground is in ${args.out}. It works offline. It contains ${contents}, so be careful where you put it.`,
+    );
     return exit.ok;
   }
   const judge = await context.openJudge({ warm: true });
@@ -88,12 +88,54 @@ export async function play(args: PlayArguments, context: Context): Promise<ExitC
   const serving = await serveLabPage({ lab, grade, run: saved, port: args.port ?? 0 }, source, context);
   const address = `${serving.address}${start && `#${start}`}`;
   terminal.out(`The page for lab ${shortLab(manifest.id)} is at ${address}\n`);
-  say('When you save a file, the page grades it, and replays the run with your new code. Press Ctrl-C to stop.');
-  if (args.open) await context.openInBrowser(address);
-  if (!signal.aborted) await once(signal, 'abort');
+  say(
+    context,
+    'When you save a file, the page grades it, and replays the run with your new code. Press Ctrl-C to stop.',
+  );
+  await showUntilStopped(address, args, context);
   await serving.close();
   await judge.close();
   return exit.ok;
+}
+
+/** A challenge has a page of its own, which neither reads nor grades the student's program. */
+async function playChallenge(manifest: Manifest, id: string, args: PlayArguments, context: Context): Promise<ExitCode> {
+  const lab = await loadLab(manifest);
+  const { challenges } = lab.playground.menu;
+  const challenge = challenges.find((it) => it.id === id);
+  if (challenge === undefined) {
+    const ids = challenges.map((it) => it.id);
+    const problem = `Lab ${shortLab(manifest.id)} has no challenge "${id}".${didYouMean(id, ids)}`;
+    throw new UsageError(`${problem} Its challenges: ${ids.join(', ') || 'none'}.`);
+  }
+  if (args.out !== undefined) {
+    writePage(args.out, await challengePage(lab, id), context);
+    say(context, `The challenge is in ${args.out}. It works offline.`);
+    return exit.ok;
+  }
+  const server = await serveChallengePages(lab, args.port ?? 0);
+  const address = server.address + challengePath(id);
+  context.terminal.out(`The challenge "${challenge.title}" is at ${address}\n`);
+  say(context, 'Press Ctrl-C to stop.');
+  await showUntilStopped(address, args, context);
+  await server.close();
+  return exit.ok;
+}
+
+function say({ terminal }: Context, text: string): void {
+  terminal.out(`${hang('', text, terminal.width).join('\n')}\n`);
+}
+
+/** Throws a UsageError. */
+function writePage(file: string, page: string, { cwd }: Context): void {
+  const written = save(resolve(cwd, file), page);
+  if (written.kind === 'refused')
+    throw new UsageError(`${file} cannot be written: ${written.why}. Use --out to choose a writable folder.`);
+}
+
+async function showUntilStopped(address: string, { open }: PlayArguments, context: Context): Promise<void> {
+  if (open) await context.openInBrowser(address);
+  if (!context.signal.aborted) await once(context.signal, 'abort');
 }
 
 async function load(manifest: Manifest, saved: PlayedRun | undefined, isServed: boolean): Promise<LoadedLab> {
@@ -109,18 +151,13 @@ async function load(manifest: Manifest, saved: PlayedRun | undefined, isServed: 
   return saved === undefined ? lab : { ...lab, entries: lab.playground.entriesFor(saved.test) };
 }
 
-/** Throws a UsageError if the lab has no such part or challenge. */
-function fragmentOf({ manifest, playground }: LoadedLab, { part, challenge, faults }: View): string {
-  const { worlds, challenges } = playground.menu;
-  const ids = challenges.map(({ id }) => id);
+/** Throws a UsageError if the lab has no such part. */
+function fragmentOf({ manifest, playground }: LoadedLab, { part, faults }: PlayArguments): string {
+  const { worlds } = playground.menu;
   const parts = [...new Set(worlds.flatMap((it) => [...it.parts]))].sort();
   const lab = `Lab ${shortLab(manifest.id)}`;
-  if (challenge !== undefined && !ids.includes(challenge))
-    throw new UsageError(
-      `${lab} has no challenge "${challenge}".${didYouMean(challenge, ids)} Its challenges: ${ids.join(', ') || 'none'}.`,
-    );
   if (part !== undefined && !parts.includes(part))
     throw new UsageError(`${lab} has no playground for part ${part}. These parts have one: ${parts.join(', ')}.`);
   const required = manifest.parts.flatMap(({ id, bonus }) => (bonus ? [] : id)).join('');
-  return fragmentText(faults ? { faults: part ?? required } : { part, challenge });
+  return fragmentText(faults ? { faults: part ?? required } : { part });
 }

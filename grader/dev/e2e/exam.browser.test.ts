@@ -19,6 +19,7 @@ import { readRecords } from '../../teacher/class/records/store.ts';
 import type { ExamData } from '../../web/exam/page-data.ts';
 import { renaming } from '../../web/exam/renaming.ts';
 import { deadEndOf } from '../../web/playground/challenge/display.ts';
+import { play, settled } from '../../web/playground/challenge/play.fixture.ts';
 
 const lab = loadManifest('04-single-decree-paxos');
 const root = courseWith({
@@ -79,10 +80,6 @@ test('an exam is set, sat offline, marked and counted', async () => {
   const errors: Error[] = [];
   page.on('pageerror', (error) => errors.push(error));
   const first = page.locator('#flaw-1');
-  const make = async (move: string) => {
-    await first.locator(`button[data-move="${move}"]`).dispatchEvent('click'); // it may be under "Deliver again"
-    await first.locator('[aria-busy=false]').waitFor();
-  };
   const handIn = async () => {
     const started = page.waitForEvent('download');
     await page.getByRole('button', { name: 'Download hand-in' }).click();
@@ -93,22 +90,21 @@ test('an exam is set, sat offline, marked and counted', async () => {
   await first.getByRole('textbox').fill('It <b>forgets</b>.');
   for (const [nth, move] of moves.entries()) {
     if (nth === 2) await page.reload();
-    await make(move);
+    await play(first, move);
   }
-  await first.locator('.victory').waitFor();
+  await first.getByText('The guarantee is broken').waitFor();
   expect(await page.locator('main').textContent()).not.toMatch(/\b[a-z]\d\b/i);
   await first.getByRole('button', { name: 'Undo' }).click();
-  await first.locator('.choices').waitFor();
+  await settled(first);
   expect(await accessibilityViolations(page)).toEqual([]);
 
   // A public challenge would say that this position is lost.
   const flaw = flaws.find(({ variant }) => variant === flawsAt(ada.seat, record)[0]?.variant) as ProvenFlaw; // was set
   const lost = renaming(flaw.nodes, ada.numbers)(losingMoves(flaw));
-  await first.getByRole('button', { name: 'Start again' }).click();
-  await first.locator('[aria-busy=false]').waitFor();
-  for (const move of lost) await make(move);
-  expect(await first.innerText()).toContain(`Moves: ${lost.length}`);
-  expect(await first.locator('.refusal').count()).toBe(0);
+  await first.getByRole('button', { name: 'Start over' }).click();
+  await play(first, ...lost);
+  expect(await first.innerText()).toContain(`${lost.length} moves.`);
+  expect(await first.locator('.advice').count()).toBe(0);
 
   // Bob uses the same browser, whose storage has filled up.
   await page.addInitScript("if (location.href.includes('Bob')) Storage.prototype.setItem = () => { throw Error(); }");
@@ -124,8 +120,8 @@ test('an exam is set, sat offline, marked and counted', async () => {
   await page.goto(urlOf('marking.html'));
   expect(await page.locator('main').innerText()).toMatch(/It <b>forgets<\/b>\.\s+Model answer.*Run 1 wins/s);
   const replayed = await page.locator('ol > li').allTextContents();
-  const lastMoves = flaw.answer.map((_, nth) => flaw.game.position(flaw.answer.slice(0, nth + 1)).lastMove?.cause);
-  expect(replayed.map((it) => it.split('. ')[0])).toEqual(renaming(flaw.nodes, ada.numbers)(lastMoves));
+  const { history } = renaming(flaw.nodes, ada.numbers)(flaw.game.position(flaw.answer));
+  expect(replayed).toEqual(history.map(({ cause }) => expect.stringContaining(cause)));
   expect(errors).toEqual([]);
   write(folder, { 'marks.csv': read('marks.csv').replace('ada,Ada,3,,', 'ada,Ada,3,1,') });
   expect(await run('gradebook')).toMatch(/^0 .*Ada 40 40 .*See results.exam-04.marks\.csv/);

@@ -9,7 +9,6 @@ import type { WorldModel } from '../../engine/model-checker/model.ts';
 import type { Action } from '../../engine/simulator/actions.ts';
 import { FOREVER_MS } from '../../engine/simulator/manual-world.ts';
 import type { AnyWorkload, WorldPlan } from '../../engine/simulator/plan.ts';
-import type { NodeView } from '../../engine/trace/picture.ts';
 import type { StageDescription } from '../../engine/trace/stage.ts';
 import type { Transcript } from '../../engine/trace/transcript.ts';
 import { splitChoices, worldOf } from './make-world.ts';
@@ -89,15 +88,9 @@ export interface ChallengeWorld
   readonly goal: AnyProperty;
   /** Moves that have already been made when the player starts: ['fire s1 election', 'deliver s1 s2 requestVote']. */
   readonly opening?: readonly string[];
-  /**
-   * A few words beside a running node, instead of the summary and the badge of the lab's picture. Two lines of about 20
-   * letters fit, and a line breaks at a comma. Without a picture, the default is the node's status.
-   */
-  // biome-ignore lint/suspicious/noExplicitAny: only the lab knows the types of its protocols
-  readonly caption?: (node: NodeView<any>) => string;
   /** Replaces these parts of the lab's description of the stage, for a challenge that is about other fields. */
   readonly stage?: StageDescription;
-  /** Fields of messages and requests that play no part in this challenge. The buttons leave them out. */
+  /** Fields of messages that play no part in this challenge. An envelope leaves them out of its details. */
   readonly hiddenFields?: readonly string[];
   readonly layout?: Layout;
 }
@@ -116,6 +109,8 @@ export interface ChallengeText {
   readonly task: string;
   /** From a nudge to nearly the answer. */
   readonly hints: readonly string[];
+  /** The banner of a win, in a few words: "Two leaders in one term". Default: "The protocol is broken". */
+  readonly headline?: string;
   /** Shown after a win: what went wrong … */
   readonly moral: string;
   /** … and what prevents it. */

@@ -7,8 +7,8 @@ import { fontFace, fontFile, fontLicence } from '../../web/page/font.ts';
 import { hrefOf } from './rendering.ts';
 
 const entries = {
-  'challenge.css': './challenge-player.css',
-  'challenge.js': './challenge-player.browser.ts',
+  'challenge.css': '../../web/playground/challenge/page.css',
+  'challenge.js': './challenge-page.browser.ts',
   'home.css': './home.css',
   'home.js': './home.browser.ts',
   'page.css': './page.css',

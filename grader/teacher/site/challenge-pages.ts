@@ -1,10 +1,13 @@
 /** Lays out the list of challenges, and each challenge's own page. */
 import { escaped } from '../../views/picture/svg-text.ts';
-import { standaloneChallenge, withCode } from './challenge-box.ts';
+import { dataScript } from '../../web/page/document.ts';
+import { challengeMain, withCode } from '../../web/playground/challenge/markup.ts';
+import { playCommand, statementOf } from './challenge-box.ts';
 import type { ListedChallenge } from './challenge-list.ts';
-import { CHALLENGE_LIST, challengePath } from './challenge-paths.ts';
-import { frame, type Site } from './pages.ts';
+import { CHALLENGE_LIST, challengePath, graphScript, type OwnPageData, workerScript } from './challenge-paths.ts';
+import { documentOf, frame, HOME_PAGE, type Site } from './pages.ts';
 import { hrefOf } from './rendering.ts';
+import { wordsIn } from './words.ts';
 
 const TITLE = 'Break the protocol';
 const SUMMARY =
@@ -66,20 +69,33 @@ function cardOf(challenge: ListedChallenge): string {
 <p>${withCode(objective)}</p><p class="forms">${details.join(' · ')}</p>${result}</li>`;
 }
 
+/** The script finds the links by their ids, and puts them into the top bar of the challenge's screen. */
 function ownPage(site: Site, challenge: ListedChallenge, all: readonly ListedChallenge[]): string {
-  const { id, difficulty, topic } = challenge;
+  const { id, topic, origin } = challenge;
   const page = challengePath(id);
   const title = escaped(challenge.title);
-  const place = all.indexOf(challenge);
-  const list = `<a href="${hrefOf(page, CHALLENGE_LIST)}">${TITLE}</a>`;
-  const reading = hrefOf(page, topic.page) + (topic.anchor === undefined ? '' : `#${topic.anchor}`);
-  const turns = [`<a href="${reading}"><small>Read about it</small> ${topic.fullTitle}</a>`];
-  const next = all[place + 1];
-  if (next !== undefined) {
-    const href = hrefOf(page, challengePath(next.id));
-    turns.push(`<a href="${href}" rel="next"><small>Next</small> ${escaped(next.title)}</a>`);
+  const index = all.indexOf(challenge);
+  const place = `${index + 1} of ${all.length}`;
+  const next = all[index + 1];
+  const link = (id: string, to: string, text: string) => `<a id="${id}" href="${to}">${text}</a>`;
+  const list = link('list', hrefOf(page, CHALLENGE_LIST), TITLE);
+  const anchor = topic.anchor === undefined ? '' : `#${topic.anchor}`;
+  const turns = [link('reading', hrefOf(page, topic.page) + anchor, `Read “${topic.title}”`)];
+  if (next !== undefined)
+    turns.push(link('next', hrefOf(page, challengePath(next.id)), `Next: ${escaped(next.title)}`));
+  if (origin.folder === undefined) {
+    const main = `<p class="forms">${list} · ${place}</p><h1>${title}</h1>
+${statementOf(challenge)}${playCommand(challenge, wordsIn.en)}<p class="turns">${turns.join('')}</p>`;
+    return frame(site, { page, language: 'en' }, title, main);
   }
-  const main = `<p class="forms">${list} · ${place + 1} of ${all.length} · ${difficulties[difficulty]}</p>
-<h1>${title}</h1>${standaloneChallenge(challenge)}<p class="turns">${turns.join('')}</p>`;
-  return frame(site, { page, language: 'en' }, title, main);
+  const [worker, graph] = [hrefOf(page, workerScript(origin.folder)), hrefOf(page, graphScript(origin.folder, id))];
+  const data: OwnPageData = { id, place, worker, graph };
+  const links = [link('home', hrefOf(page, HOME_PAGE), site.home.title), list, ...turns];
+  const body = `${challengeMain(challenge, `<nav>${links.join('\n')}</nav>`)}\n${dataScript(data)}`;
+  const policy = { loadsFiles: true, runsPrograms: true };
+  return documentOf(
+    { page, language: 'en' },
+    { title: `${title} · ${site.home.title}`, name: 'challenge', policy },
+    body,
+  );
 }

@@ -1,8 +1,8 @@
 /** Where the site keeps its challenges. The browser's scripts use this file too. */
 
-export const CHALLENGE_LIST = 'challenges/index.html';
+export { challengePath } from '../../web/playground/challenge/markup.ts';
 
-export const challengePath = (id: string): string => `challenges/${id}.html`;
+export const CHALLENGE_LIST = 'challenges/index.html';
 
 /** The id of a challenge's box in a chapter. `number`: that of the lab or the chapter that defines it. */
 export const challengeAnchor = (number: string, id: string): string => `challenge-${number}-${id}`;
@@ -12,3 +12,13 @@ export const workerScript = (folder: string): string => `${folder}/challenges.js
 
 /** The script with one challenge's `ChallengeData`. */
 export const graphScript = (folder: string, id: string): string => `${folder}/graphs/${id}.js`;
+
+/** What a challenge's own page tells its script. */
+export interface OwnPageData {
+  readonly id: string;
+  /** "9 of 27" */
+  readonly place: string;
+  /** The addresses of its `workerScript` and its `graphScript`. */
+  readonly worker: string;
+  readonly graph: string;
+}

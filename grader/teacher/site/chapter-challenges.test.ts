@@ -16,7 +16,7 @@ test("the guide's challenge needs no lab, and reaches the student copy with its 
   const publisher = new Publisher(root);
   const released = await publisher.build({ readers: 'students', day: '2027-03-01' });
   expect(released.problems).toEqual([]);
-  expect(released.files.get(page)).toContain('data-graph="graphs/double-payment.js"');
+  expect(released.files.get(page)).toContain('href="../challenges/double-payment.html">Try it');
   expect(released.files.get(page)).not.toContain('lockstep play');
   expect(released.files.has(script)).toBe(true);
   const early = await publisher.build({ readers: 'students', day: '2027-02-28' });

@@ -4,8 +4,8 @@ import { type StepTodo, stepTodosIn } from '../../grading/course/lesson-steps.ts
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
 import { shippedSkeleton } from '../../grading/loader/skeletons.ts';
 import type { LessonData, StepData } from '../../web/lab/lesson-data.ts';
+import { withCode } from '../../web/playground/challenge/markup.ts';
 import { highlighted } from './blocks.ts';
-import { withCode } from './challenge-box.ts';
 import { type Declaration, declarationsOf } from './declarations.ts';
 import { render } from './markdown.ts';
 import { bodyOf, type Handout, handoutText, type LabMention, notesOnPart } from './pages.ts';

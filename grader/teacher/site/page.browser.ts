@@ -1,7 +1,7 @@
 /** The script for every page except the slides: figures, challenges, search and the theme. */
 
 import { offerTheme } from '../../web/page/panes.browser.ts';
-import { offerChallenges, showWins } from './challenges.browser.ts';
+import { showWins } from './challenges.browser.ts';
 import { fitFigures, offerSteps } from './figures.browser.ts';
 import { offerSearch } from './search.browser.ts';
 
@@ -14,8 +14,6 @@ function prepareFigures(): void {
 
 prepareFigures();
 addEventListener('replaced', prepareFigures);
-offerChallenges();
-addEventListener('replaced', offerChallenges);
 // Back may bring up a page as it was left, without running its script again.
 for (const event of ['replaced', 'storage', 'pageshow']) addEventListener(event, showWins);
 showWins();

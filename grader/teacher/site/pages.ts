@@ -123,7 +123,7 @@ ${site.hasChallenges ? `<a href="${hrefOf(page, CHALLENGE_LIST)}">${words.challe
 </div>
 <dialog aria-label="${words.search}" data-root="${hrefOf(page, '.') || '.'}/" data-nothing="${words.nothingFound}"><form method="dialog"><input type="search" aria-label="${words.search}" autofocus><button>${words.close}</button></form><p role="status"></p><ul></ul></dialog>`;
   const fullTitle = isHome ? title : `${title} · ${site.home.title}`;
-  const policy = { loadsFiles: true, runsPrograms: /class="(player|live-cluster)"/.test(main) };
+  const policy = { loadsFiles: true, runsPrograms: /class="live-cluster"/.test(main) };
   return documentOf(place, { title: fullTitle, name: isHome ? 'home' : 'page', policy }, body);
 }
 

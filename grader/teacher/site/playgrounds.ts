@@ -82,13 +82,7 @@ export class Playgrounds {
 }
 
 async function challengeFilesOf(manifest: Manifest): Promise<Files> {
-  const challenges = await playableChallenges(await loadLab(manifest));
-  const folder = labAssets(manifest.id);
-  const files = new Map<string, string | Uint8Array>(scriptsOf(folder, challenges));
-  // The lab's own page has another worker, and needs only the graphs.
-  for (const [id, graph] of Object.entries(challenges.graphs))
-    files.set(`${folder}/graphs/${id}.json.gz`, Buffer.from(graph, 'base64'));
-  return files;
+  return scriptsOf(labAssets(manifest.id), await playableChallenges(await loadLab(manifest)));
 }
 
 /** Each graph has its own script, so that a reader downloads only the one that they play. */

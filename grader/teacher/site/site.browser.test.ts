@@ -1,8 +1,10 @@
 /** The course's own site, in Chromium. */
+
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { accessibilityViolations } from '#dev/axe';
 import { slideFaults } from '#dev/slide-faults.browser';
 import { listenOnLoopback } from '../../web/page/loopback.ts';
+import { play } from '../../web/playground/challenge/play.fixture.ts';
 import { courseWithOwnChallenge, figures, given, notes, slides, smallCourse, writtenDeck } from './course.fixture.ts';
 import { Publisher } from './publisher.ts';
 import { serve } from './serve.ts';
@@ -17,7 +19,7 @@ function markupOf(path: string): Set<string> {
   const [sheet] = /\w+\.css/.exec(html) ?? [];
   const classes = [...html.matchAll(/ class="(.*?)"/g)].flatMap(([, names = '']) => names.split(' '));
   // A challenge on its own page starts at once, so it counts as different markup.
-  const names = html.match(/<\w+| data-own-page data-id| (?:role|lang)="[^"]*"| [\w-]+="/g) ?? [];
+  const names = html.match(/<\w+| class="challenge-page"| (?:role|lang)="[^"]*"| [\w-]+="/g) ?? [];
   return new Set([...names, ...classes].map((it) => `${sheet} ${it}`));
 }
 
@@ -183,15 +185,12 @@ describe('slides', () => {
   });
 });
 
-test("a chapter's own challenge can be won in the notes of a student copy, opened from disk", async () => {
+test("a chapter's own challenge can be won from the notes of a student copy, opened from disk", async () => {
   const built = await new Publisher(courseWithOwnChallenge().root).build({ readers: 'students', day: '2027-03-01' });
   const { page } = await visit(`${write(built.files, 'own challenge')}11-heartbeats/index.html`);
-  await page.getByRole('button', { name: 'Try it' }).click();
-  for (const [made, move] of ['fire client retry', 'deliver client bank pay', 'deliver client bank pay'].entries()) {
-    await page.getByText(`Moves: ${made}`).waitFor();
-    await page.locator(`[data-move="${move}"]`).click();
-  }
-  expect(await page.locator('.victory').innerText()).toContain('A timeout does not prove that a request was lost.');
+  await page.getByRole('link', { name: 'Try it' }).click();
+  await play(page, 'fire client retry', 'deliver client bank pay', 'deliver client bank pay');
+  expect(await page.locator('.side-panel').innerText()).toContain('A timeout does not prove that a request was lost.');
 });
 
 test("another site cannot load the instructors' scripts, even if it knows their address", async () => {

@@ -85,7 +85,7 @@ export function testPages(chosen: readonly string[]): void {
     const { page, loaded } = await look(path, { width: 1280, height: 720 });
     if (isSlides) await page.waitForSelector('.reveal.ready');
     expect(loaded.join()).toMatch(/\.css/); // a file from the browser's cache must count too
-    if (String(site.files.get(path)).includes('data-own-page data-id')) await page.waitForSelector('[data-move]');
+    if (String(site.files.get(path)).includes('class="challenge-page"')) await page.waitForSelector('[data-move]');
     // A challenge's own page shows its text first, and then loads the worker that plays it.
     const isWorker = (url: string) => path.startsWith('challenges/') && url.endsWith('/challenges.js');
     expect(bytesOf(loaded.filter((url) => !url.endsWith('.woff2') && !isWorker(url)))).toBeLessThanOrEqual(300_000);

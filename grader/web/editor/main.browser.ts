@@ -18,6 +18,7 @@ import { askedOf, type Files, type TestsDone } from '../lab/page-data.ts';
 import type { LessonProgress } from '../lab/progress.ts';
 import { download } from '../page/download.browser.ts';
 import { pageData } from '../page/panes.browser.ts';
+import { challengePath } from '../playground/challenge/markup.ts';
 import { runIn } from '../playground/inputs.ts';
 import { CodePane } from './code-pane.browser.ts';
 import { backUpCourse, restoreCourse } from './course-backup.ts';
@@ -73,7 +74,7 @@ const page = new LabPage(data, {
   hasFiles: false,
   welcome: records.progress.done.length === 0 ? 'Not graded yet.' : 'The ticks are from your last grading.',
   code: async () => (await workers.labAsset('playground.js')).text(),
-  graphOf: (challenge) => workers.labAsset(`graphs/${challenge}.json.gz`),
+  challengeUrl: (challenge) => data.site + challengePath(challenge),
   async grade(request, signal, onProgress) {
     const files = request.show === undefined ? work.files : (results ?? work).files;
     if (page.panes.isVisible('playground')) updatePlayground();

@@ -4,9 +4,11 @@ import { live } from 'lit-html/directives/live.js';
 import { decodeBase64 } from '../page/base64.ts';
 import { download } from '../page/download.browser.ts';
 import { pageData } from '../page/panes.browser.ts';
+import { wonIn } from '../playground/challenge/panel.browser.ts';
 import type { Position } from '../playground/challenge/position.ts';
 import { positionsFrom } from '../playground/challenge/positions.browser.ts';
-import { deliveryRules } from '../playground/challenge/texts.browser.ts';
+import { countOfMoves } from '../playground/challenge/progress.ts';
+import { deliveryRules, withCode } from '../playground/challenge/texts.browser.ts';
 import { ChallengeView } from '../playground/challenge/view.browser.ts';
 import type { Answer, ExamChallenge, ExamData, HandIn } from './page-data.ts';
 import { renaming } from './renaming.ts';
@@ -16,33 +18,63 @@ const CAUSE_LENGTH_MAX = 1000;
 
 const data = pageData<ExamData>();
 const work = new SavedWork(data.heading.code);
-/** For each flaw, once its challenge has loaded. */
-const rules: Pick<Position, 'limits' | 'network'>[] = [];
-const elementById = (id: string) => document.getElementById(id) as HTMLElement; // `examPage` or `show` has made it
+const elementById = (id: string) => document.getElementById(id) as HTMLElement; // `examPage` or `flawSection` has made it
 
+render(data.challenges.map(flawSection), elementById('flaws'));
+const views = data.challenges.map(startChallenge);
 show();
-data.challenges.forEach(startChallenge);
 addEventListener('storage', show);
 addEventListener('beforeunload', (event) => {
   if (work.isBlocked && work.read('downloaded') !== handInText()) event.preventDefault();
 });
 
-function startChallenge({ world, nodes, situation, guarantee, graph }: ExamChallenge, nth: number): void {
+function flawSection(_: ExamChallenge, nth: number) {
+  return html`<section id="flaw-${nth + 1}" aria-label="Flaw ${nth + 1}"></section>`;
+}
+
+function startChallenge(challenge: ExamChallenge, nth: number): ChallengeView {
+  const { world, nodes, flaw, situation, guarantee, graph } = challenge;
   const rename = renaming(nodes, data.numbers);
   const positionAfter = positionsFrom(data.workerCode, world, new Blob([decodeBase64(graph)]));
-  new ChallengeView(elementById(`challenge-${nth}`), {
-    text: rename({ objective: `Break the guarantee “${guarantee}”`, task: situation }),
+  const title = `Flaw ${nth + 1}`;
+  const text = rename({ objective: `Break the guarantee “${guarantee}”`, task: situation, flaw });
+  return new ChallengeView(elementById(`flaw-${nth + 1}`), {
+    text: { ...text, title, headline: 'The guarantee is broken' },
     positionAfter: async (moves) => rename(await positionAfter(rename(moves))),
     moves: work.readMoves(`moves ${nth}`),
-    onChange({ moves, violation, limits, network }) {
-      rules[nth] = { limits, network };
+    onChange({ moves, violation }) {
       work.writeMoves(`moves ${nth}`, moves);
       if (violation !== undefined) work.writeMoves(`win ${nth}`, moves);
       show();
     },
-    afterWin: () => html`<p>Your hand-in keeps your latest win, even if you play on.</p>
-      <button type="button" @click=${() => elementById(`cause-${nth}`).focus()}>Explain the cause</button>`,
+    bar: () => ({ start: html`<p class="series"><b>${title} of ${data.challenges.length}</b></p>` }),
+    panel: ({ own }) => ({ header: question(text, own), body: html``, actions: causeField(nth, own) }),
   });
+}
+
+function question(text: { objective: string; task: string; flaw: string }, position: Position) {
+  const { violation, limits, network } = position;
+  const win = html`${wonIn(position)}
+    <p>${withCode(violation ?? '')} Your hand-in keeps your latest win, even if you play on.</p>`;
+  return html`${violation === undefined ? nothing : win}
+    <p class="card warning"><b>The flaw:</b> ${withCode(text.flaw)}</p>
+    <p class="objective"><b>Goal:</b> ${withCode(text.objective)}</p>
+    <p>${withCode(text.task)}</p>
+    <p class="quiet">This challenge allows ${limits}. ${deliveryRules[network]}</p>`;
+}
+
+function causeField(nth: number, { moves, fewestMoves }: Position) {
+  const save = ({ target }: { target: HTMLTextAreaElement }) => {
+    work.write(`cause ${nth}`, target.value);
+    show();
+  };
+  return html`<label class="cause">
+      <b>The cause, in two sentences.</b> What does the flaw let happen that the correct program prevents? Why does that
+      break the guarantee?
+      <textarea rows="4" maxlength=${CAUSE_LENGTH_MAX} .value=${live(work.read(`cause ${nth}`))} @input=${save}
+      ></textarea>
+    </label>
+    <div class="score"><p><b>${countOfMoves(moves)}.</b> It can be done in ${fewestMoves}.</p></div>`;
 }
 
 function answers(): Answer[] {
@@ -55,37 +87,8 @@ function handInText(): string {
 }
 
 function show(): void {
-  render(data.challenges.map(flawSection), elementById('flaws'));
+  for (const view of views) view.update();
   render(handInBar(), elementById('hand-in'));
-}
-
-function flawSection({ flaw, nodes }: ExamChallenge, nth: number) {
-  const cause = work.read(`cause ${nth}`);
-  const save = ({ target }: { target: HTMLTextAreaElement }) => {
-    work.write(`cause ${nth}`, target.value);
-    show();
-  };
-  return html`<section id="flaw-${nth + 1}">
-    <div class="question">
-      <h2>Flaw ${nth + 1}</h2>
-      <p class="card failed">${renaming(nodes, data.numbers)(flaw)}</p>
-      ${rulesParagraphs(nth)}
-      <label class="cause">
-        <b>The cause, in two sentences.</b> What does the flaw let happen that the correct program prevents? Why does
-        that break the guarantee?
-        <textarea id="cause-${nth}" rows="5" maxlength=${CAUSE_LENGTH_MAX} .value=${live(cause)} @input=${save}
-        ></textarea>
-      </label>
-    </div>
-    <div id="challenge-${nth}"></div>
-  </section>`;
-}
-
-function rulesParagraphs(nth: number) {
-  if (rules[nth] === undefined) return nothing;
-  const { limits, network } = rules[nth];
-  return html`<p><b>Limits:</b> This challenge allows ${limits}.</p>
-    <p><b>Network:</b> ${deliveryRules[network]}</p>`;
 }
 
 function handInBar() {

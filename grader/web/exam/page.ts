@@ -17,8 +17,8 @@ breaks the guarantee earns all ${MARKS.run} marks, even if it is not the shortes
 not by repeating the flaw or the guarantee.</li>
 </ol>
 <p>There is no clock: a message arrives only when you deliver it, and a timer fires only when you fire it. A node that
-crashes loses its memory and its timers, and restarts with only what it has stored durably. A dashed button is a move
-that is not allowed now; press it to find out why.</p>
+crashes loses its memory and its timers, and restarts with only what it has stored durably. Press an envelope to
+deliver it. If a move looks disabled, press it to find out why.</p>
 <p>This browser saves your work as you go, but sends nothing. Before time is up, press <b>Download hand-in</b>, and hand
 in the downloaded file.</p>
 <noscript><p class="card warning">The exam needs JavaScript. Tell the examiner.</p></noscript>

@@ -35,7 +35,9 @@ export interface Place {
 type Graded = Extract<Outcome, { kind: 'graded' }>;
 
 /** Where the program lives, and who grades it. */
-export interface Workspace extends CodeView, Pick<PlaygroundOptions, 'code' | 'graphOf' | 'hasFiles' | 'shareRun'> {
+export interface Workspace
+  extends CodeView,
+    Pick<PlaygroundOptions, 'code' | 'challengeUrl' | 'hasFiles' | 'shareRun'> {
   /** A request with `show` is about the program of the last report. Once `signal` is aborted, the result is ignored. */
   grade(request: Request, signal: AbortSignal, onProgress: (tests: TestsDone) => void): Promise<Outcome>;
   /** The type errors and warnings of files that were graded, unless they come with the report. */
@@ -114,9 +116,9 @@ export class LabPage {
       hrefOf: (path: string, topic?: Topic) => this.hrefOf(path, topic),
     };
     const hasPlayground = data.menu.worlds.length > 0;
-    const { code, graphOf, hasFiles, shareRun } = workspace;
+    const { code, challengeUrl, hasFiles, shareRun } = workspace;
     const lab = { id: data.manifest.id, suiteHash: data.suiteHash };
-    const options = { ...links, lab, menu: data.menu, code, graphOf, hasFiles, shareRun };
+    const options = { ...links, lab, menu: data.menu, code, challengeUrl, hasFiles, shareRun };
     this.playground = hasPlayground ? new PlaygroundView(panes.element('playground'), options) : undefined;
     this.playground?.setVisible(false);
     this.reportView = new ReportView(results, panes.element('run'), {
@@ -350,6 +352,8 @@ export class LabPage {
   }
 
   private async runCommand(command: LessonCommand): Promise<void> {
+    const url = command.kind === 'play' && command.challenge && this.workspace.challengeUrl?.(command.challenge);
+    if (url) return void window.open(url);
     if (command.kind === 'play') return this.play((playground) => playground.start(command));
     const { request } = command;
     if (request.test === undefined) {

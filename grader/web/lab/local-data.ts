@@ -29,9 +29,8 @@ export interface Fragment {
   /** The id of a topic or a passed test, to show with its run. The first grading then covers only `part` or `test`. */
   readonly topic?: string | undefined;
   readonly test?: string | undefined;
-  /** Without a topic, the playground opens a world for this part, or this challenge. */
+  /** Without a topic, the playground opens a world for this part. */
   readonly part?: string | undefined;
-  readonly challenge?: string | undefined;
   /** Instead, it runs one of the worlds for these parts under random faults: "ABC". */
   readonly faults?: string | undefined;
   /** A screen of the lesson, to show beside the code. */

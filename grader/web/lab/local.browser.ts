@@ -2,6 +2,7 @@
 import { unpoolBaselines } from '../../grading/work/text-pool.ts';
 import { isLabDone } from '../../views/reports/milestone.ts';
 import { pageData } from '../page/panes.browser.ts';
+import { challengePath } from '../playground/challenge/markup.ts';
 import { ListingPane } from '../report/listing-pane.browser.ts';
 import { LabPage } from './lab-page.browser.ts';
 import { lessonDataPath } from './lesson-data.ts';
@@ -25,7 +26,7 @@ const page = new LabPage(data, {
   hasFiles: true,
   welcome: 'Whenever you save a file, this page grades it.',
   code: async () => (await fetchFromServer('playground.js')).text(),
-  graphOf: async (challenge) => (await fetchFromServer(`graphs/${challenge}.json.gz`)).blob(),
+  challengeUrl: challengePath,
   async grade(request, signal, listener) {
     onProgress = listener;
     const response = await fetchFromServer('grade', { method: 'POST', body: JSON.stringify(request), signal });

@@ -17,8 +17,9 @@ import { withWarnings } from '../../views/reports/diagnostics.ts';
 import { bundle } from '../page/bundle.ts';
 import { singleFilePage } from '../page/document.ts';
 import { contentTypeOf, EventStream, listenOnLoopback } from '../page/loopback.ts';
+import { challengePageAt } from '../playground/challenge/page.ts';
 import type { PlayedRun } from '../playground/frame.ts';
-import { graphFile, type LoadedLab, workerCode } from '../playground/load-lab.ts';
+import { type LoadedLab, workerCode } from '../playground/load-lab.ts';
 import { pageProgram } from '../playground/page.ts';
 import type { LocalData, SavedProgram, ServedOutcome, ServerEvent } from './local-data.ts';
 import { labPageData, labShell } from './page.ts';
@@ -67,11 +68,9 @@ export async function serve(options: ServeOptions): Promise<Serving> {
   const grader = new Grader(options, events);
 
   const contentAt = async (path: string): Promise<string | Uint8Array | undefined> => {
-    const challenge = lab.playground.menu.challenges.find(({ id }) => path === `graphs/${id}.json.gz`);
-    if (challenge !== undefined) return graphFile(lab, challenge.id);
     if (path === 'index.html') return localPage(options);
     if (path === 'playground.js') return workerCode(lab.manifest, 'all');
-    return path.startsWith(SITE) ? siteFile(path.slice(SITE.length)) : undefined;
+    return path.startsWith(SITE) ? siteFile(path.slice(SITE.length)) : challengePageAt(lab, path);
   };
   const server = await listenOnLoopback(port, 'npx lockstep play', async (path, response, request) => {
     const send = (status: number, name: string, body: string | Uint8Array) =>

@@ -31,7 +31,7 @@ import type { Protocol, Test } from '../../grading/course/suite.ts';
 import { loadUnsandboxed } from '../../grading/sandbox/guest/load-unsandboxed.ts';
 import { whereIn } from '../../grading/sandbox/guest/where.ts';
 import { type ChallengeGraph, Game } from './challenge/game.ts';
-import { findWin, type SearchedChallenge } from './challenge/search.ts';
+import { findWin, type SearchedChallenge, shortestWin } from './challenge/search.ts';
 import { challengeWorld, challengeWorlds, publicChallenge } from './challenge/worlds.ts';
 import { type Fix, FixedProgram } from './fix/fixed-program.ts';
 import { flawedRunner, type Loader } from './fix/flawed-runner.ts';
@@ -142,6 +142,11 @@ export class PlaygroundLab {
     return new Game(this.challengeWorld(id), graph, this.lab);
   }
 
+  /** `graph`: from a search of this challenge. Throws a CourseError. */
+  shortestWin(id: string, graph: ChallengeGraph): string[] {
+    return shortestWin(this.challengeWorld(id), graph, this.lab);
+  }
+
   /** Model-checks a public challenge, and tries its tutorial. Throws a CourseError unless both win. */
   graphOf(id: string, program: ChallengeProgram, bounds?: SearchBounds): SearchedChallenge {
     const found = this.findWin(id, program, bounds);
@@ -211,7 +216,13 @@ function suitsFaults({
 /** Leaves out the challenge's world, which is not JSON data. */
 function menuItemOf(challenge: Challenge): Menu['challenges'][number] {
   const { id, title, objective, task, hints, moral, fix, difficulty, shipped, tutorial, variant } = challenge;
-  const optional = { ...(shipped && { shipped }), ...(tutorial && { tutorial }), ...(variant && { variant }) };
+  const { headline } = challenge;
+  const optional = {
+    ...(headline && { headline }),
+    ...(shipped && { shipped }),
+    ...(tutorial && { tutorial }),
+    ...(variant && { variant }),
+  };
   return { id, title, objective, task, hints, moral, fix, difficulty, ...optional };
 }
 

@@ -187,17 +187,16 @@ export async function cachedSearch(
   return bytes;
 }
 
-/** Throws a CourseError. */
-export async function playableChallenges(lab: LoadedLab): Promise<PlayableChallenges> {
-  const code = await challengeWorkerCode(definitionsSource(lab.manifest, 'none'), courseRoot);
-  return { menu: lab.playground.menu, workerCode: code, graphs: await encodedGraphs(lab) };
-}
+/** The worker for a lab's own challenges. */
+export const labChallengesWorker = (manifest: Manifest): Promise<string> =>
+  challengeWorkerCode(definitionsSource(manifest, 'none'), courseRoot);
 
 /** Throws a CourseError. */
-export async function encodedGraphs(lab: LoadedLab): Promise<PlayableChallenges['graphs']> {
+export async function playableChallenges(lab: LoadedLab): Promise<PlayableChallenges> {
+  const { menu } = lab.playground;
   const graphs: { [challenge: string]: string } = {};
-  for (const { id } of lab.playground.menu.challenges) graphs[id] = (await graphFile(lab, id)).toString('base64');
-  return graphs;
+  for (const { id } of menu.challenges) graphs[id] = (await graphFile(lab, id)).toString('base64');
+  return { menu, workerCode: await labChallengesWorker(lab.manifest), graphs };
 }
 
 /** Path → content, for the student copy: the state graphs of all challenges of these labs. Throws a CourseError. */

@@ -3,7 +3,6 @@ import { type Static, Type } from '@sinclair/typebox';
 import type { Move } from '../../engine/simulator/actions.ts';
 import type { Transcript } from '../../engine/trace/transcript.ts';
 import type { BuiltProgram } from '../../grading/compiler/program.ts';
-import { decodeBase64 } from '../page/base64.ts';
 import type { Position } from './challenge/position.ts';
 import type { EventFilter } from './event-log.ts';
 import { Frame, type Moment, object, optional, type PlayedRun, SavedRun } from './frame.ts';
@@ -19,15 +18,14 @@ export interface PlayableChallenges {
   readonly graphs: { readonly [challenge: string]: string };
 }
 
-export const graphBlob = ({ graphs }: PlayableChallenges, challenge: string): Blob =>
-  new Blob([decodeBase64(graphs[challenge] ?? '')]);
-
-export interface PlaygroundPageData extends PlayableChallenges {
+export interface PlaygroundPageData {
+  readonly menu: Menu;
+  readonly workerCode: string;
   readonly lab: { readonly id: string; readonly suiteHash: string };
   readonly program: PageProgram;
   /** The run from a file, if the page was opened with one. */
   readonly saved?: PlayedRun | undefined;
-  /** What a self-contained page opens with, as a URL fragment: "part=B" or "challenge=ID". */
+  /** What a self-contained page opens with, as a URL fragment: "part=B". */
   readonly start?: string | undefined;
 }
 

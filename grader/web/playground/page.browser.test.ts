@@ -229,20 +229,23 @@ test('a worker that forges a frame, floods the page or dies is replaced', async 
   }
 });
 
-test('play --challenge opens a game that survives a visit to a world, and a failed download is repeated', async () => {
+test('play --challenge shows the challenge alone, and keeps its game', async () => {
   const page = await visit(await served('00', '--challenge', 'report-twice'));
-  const menu = page.getByLabel('World or challenge');
-  await page.locator('.suggested').click();
-  await menu.selectOption({ index: 0 });
-  await page.locator('.stage[aria-busy=false]').waitFor();
-  await page.evaluate('window.realFetch = fetch; fetch = () => Promise.reject(); undefined');
-  await menu.selectOption('two-tickets');
-  await page.getByText('The challenge has stopped working').waitFor();
-  await page.evaluate('fetch = realFetch; undefined');
-  await menu.selectOption('report-twice');
-  await page.getByText('Moves: 1').waitFor();
-  await menu.selectOption('two-tickets');
-  await page.getByText('Moves: 0').waitFor();
+  await page.locator('.is-suggested').click();
+  await page.getByText('1 move.').waitFor();
+  await page.reload();
+  await page.getByText('1 move.').waitFor();
+  expect(await page.locator('body').innerText()).not.toMatch(/Lesson|Grading/);
+  expect(await page.locator('.challenge-view').boundingBox()).toEqual({ x: 0, y: 0, ...page.viewportSize() });
+  await page.goto(new URL('two-tickets.html', page.url()).href);
+  await page.getByText('0 moves.').waitFor();
+});
+
+test("the playground's menu leads to a challenge's own page", async () => {
+  const page = await visit(await served('00'));
+  await page.getByLabel('World or challenge').selectOption('two-tickets');
+  await page.goto(await page.getByRole('link', { name: 'Play it' }).evaluate((it: HTMLAnchorElement) => it.href));
+  await page.locator('[data-move="request c1"]').waitFor();
 });
 
 test('--out names no path of this machine, and mistakes in the command are explained', async () => {

@@ -60,7 +60,7 @@ export async function visitSolution(id: string, { code, edits = {}, intruder = '
 
 /** Declares a test for each lab. */
 export function testPlaygrounds(labs: readonly string[]): void {
-  test.for(labs)('%s: every world and challenge opens offline, and is accessible in both themes', async (id) => {
+  test.for(labs)('%s: every item of the menu opens offline, and is accessible in both themes', async (id) => {
     const page = await visitSolution(id);
     await page.getByLabel('Speed').selectOption('16');
     await page.getByRole('button', { name: 'Play', exact: true }).click();
@@ -73,10 +73,10 @@ export function testPlaygrounds(labs: readonly string[]): void {
     const menu = page.getByLabel('World or challenge');
     for (let index = 1; index < (await menu.locator('option').count()); index++) {
       await menu.selectOption({ index });
-      await page.locator('.stage[aria-busy=false], .challenge-view .choices').waitFor();
+      await page.locator('.stage[aria-busy=false], .challenge-card').waitFor();
       expect(await page.locator('.card.failed').allTextContents()).toEqual([]);
     }
-    await page.getByText('fewest possible').waitFor();
+    await page.getByText(/lockstep play \d+ --challenge/).waitFor();
     expect(await accessibilityViolations(page)).toEqual([]);
   });
 }

@@ -9,20 +9,19 @@ import { bundle } from '../page/bundle.ts';
 import { singleFilePage } from '../page/document.ts';
 import { shellOf } from '../page/shell.ts';
 import type { PageProgram } from './inputs.ts';
-import { buildFor, encodedGraphs, type LoadedLab, workerCode } from './load-lab.ts';
+import { buildFor, type LoadedLab, workerCode } from './load-lab.ts';
 import type { PlaygroundPageData } from './page-data.ts';
 
-/** The page includes the state graphs of the challenges. Throws a CourseError. */
+/** Throws a CourseError. */
 export async function standalonePage(
   lab: LoadedLab,
   content: Pick<PlaygroundPageData, 'program' | 'saved' | 'start'>,
 ): Promise<string> {
   const { manifest } = lab;
-  const [style, script, code, graphs] = await Promise.all([
+  const [style, script, code] = await Promise.all([
     bundle(new URL('./page/main.css', import.meta.url)),
     bundle(new URL('./page/main.browser.ts', import.meta.url)),
     workerCode(manifest, lab.tests),
-    encodedGraphs(lab),
   ]);
   const { id } = manifest;
   const title = `Lab ${shortLab(id)} · ${manifest.title}`;
@@ -30,7 +29,6 @@ export async function standalonePage(
     ...content,
     menu: lab.playground.menu,
     workerCode: code,
-    graphs,
     lab: { id, suiteHash: suiteHash(id) },
   };
   const body = shellOf(`<h1>${escaped(title)}</h1>`, [

@@ -15,6 +15,7 @@ const shapes = {
   tear: svg`<path d="m10 2-4 5 4 5-4 5 4 5M18 2l-4 5 4 5-4 5 4 5" stroke-width="1.8"/>`,
   check: svg`<path d="m4 13 5 5L20 6"/>`,
   close: svg`<path d="m6 6 12 12M18 6 6 18"/>`,
+  up: svg`<path d="m5 15 7-7 7 7"/>`,
   undo: svg`<path d="M8 4 3 9l5 5M3 9h11a6 6 0 0 1 0 12h-3"/>`,
   first: svg`<path d="M5 5v14M19 5l-9 7 9 7z"/>`,
   play: svg`<path d="M7 4v16l13-8z" fill="currentColor" stroke-width="1"/>`,

@@ -3,7 +3,6 @@ import {
   type Challenge,
   filters,
   type MessageFilter,
-  type NodeView,
   type Playground,
   type PlaygroundWorld,
   record,
@@ -57,14 +56,7 @@ const threeAsks = prune({
   when: ({ sent, received }) => sent > 3 || received > 3,
 });
 
-function caption({ role, status, requests, outputs }: NodeView<warmUp.WarmUpTypes>): string {
-  if (role !== 'client') return `tickets issued: ${status?.tickets}`;
-  if (requests.length === 0) return 'no question yet';
-  return outputs.map(({ value }) => `reported ticket ${value.ticket}`).join(', ') || 'waits for an answer';
-}
-
-const oneQuestion: Pick<Challenge, 'caption' | 'stage' | 'nodes' | 'network' | 'requests' | 'prunes'> = {
-  caption,
+const oneQuestion: Pick<Challenge, 'stage' | 'nodes' | 'network' | 'requests' | 'prunes'> = {
   stage: { timer: () => 'Time out' },
   nodes: cast(1),
   network: 'set',
@@ -119,29 +111,20 @@ export const playground: Playground = {
         'Let the ask reach the server twice, and then deliver both answers.',
       ],
       limits: 'asking one question up to three times',
+      headline: 'Two answers to one question',
       moral:
         'The question reached the server twice, and got two tickets. The answers differed, so the client took the ' +
         'second for a new one. Any retry can cause this, because a client cannot tell a slow answer from a lost one.',
       fix: 'The client must recognise duplicates by the id of the question, not by the contents of the answer.',
       tutorial: [
-        { move: 'request c1', text: 'You decide what happens next, one move at a time. First, give c1 its question.' },
-        {
-          move: 'deliver c1 s ask',
-          text: 'c1 has sent an ask. A message arrives only if you deliver it, so press its button, or tap its dot.',
-        },
-        {
-          move: 'fire c1 q1',
-          text:
-            's has answered with ticket 1. Leave that answer on its way, and fire c1’s timer, as if it had waited ' +
-            'too long.',
-        },
-        { move: 'deliver c1 s ask', text: 'c1 has sent the same ask again. Deliver it once more.' },
+        { move: 'request c1', text: 'You decide what happens next. Press the button at c1 to give it its question.' },
+        { move: 'deliver c1 s ask', text: 'A message arrives only if you deliver it. Press the envelope.' },
+        { move: 'fire c1 q1', text: 'Leave that answer on its way. Let c1 time out, as if it had waited too long.' },
+        { move: 'deliver c1 s ask', text: 'c1 has asked the same question again. Deliver it.' },
         { move: 'deliver s c1 answer', text: 'Now two answers are on their way. Deliver the one with ticket 1.' },
         {
           move: 'deliver s c1 answer 2',
-          text:
-            'Deliver ticket 2 to win. Then try it in five moves: skip the timer, and duplicate the ask with ' +
-            '“Deliver again”.',
+          text: 'Deliver ticket 2 to win. For a shorter win, skip the timeout, and press “Again” at s.',
         },
       ],
       repair: {
@@ -169,6 +152,7 @@ export const playground: Playground = {
         'Deliver the ask. Then crash the server, restart it, and deliver the same ask again.',
       ],
       limits: 'one crash of the server, and asking one question up to three times',
+      headline: 'Two tickets for one question',
       moral: 'The crash erased the server’s memory of the question, so it took the repeated ask for a new one.',
       fix:
         'Before it answers, the server must store which question got which ticket. After ' +

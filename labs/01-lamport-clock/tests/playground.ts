@@ -161,6 +161,7 @@ export const playground: Playground = {
         'Let both request the resource. Then deliver everything except p1’s request to p2.',
       ],
       limits: 'one request each from p1 and p2, and no duplicated messages',
+      headline: 'Two processes hold the resource',
       moral:
         'A process took a later timestamp as proof that no older request was still on its way. That is true only if ' +
         'each link delivers its messages in order.',
@@ -186,6 +187,7 @@ export const playground: Playground = {
         'Let Q reach p2 but not p3. Then have p2 broadcast A, and let that reach p3.',
       ],
       limits: 'one broadcast each from p1 and p2, and no duplicated messages',
+      headline: 'The answer comes before the question',
       moral:
         'p3 got the answer from one sender while the question was still on its way from another. Keeping each ' +
         'sender’s order cannot prevent that.',

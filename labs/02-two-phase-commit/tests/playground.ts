@@ -94,6 +94,7 @@ const block: Challenge = {
       'question to p2 and the answer to p1.',
   ],
   limits: 'one transfer and one crash of c',
+  headline: 'The commit is blocked',
   moral:
     'The participants cannot tell whether c recorded a commit before it crashed, so neither outcome is safe. Their ' +
     'accounts stay locked until c returns: two-phase commit is a blocking protocol.',
@@ -149,6 +150,7 @@ const giveUp: Challenge = {
     'Deliver both yes votes to c. Then keep the decision from p2, and fire p2’s timer twice.',
   ],
   limits: 'one transfer and no crashes',
+  headline: 'One node commits, and another aborts',
   moral:
     'A participant aborted after it had voted yes, and the coordinator committed on the strength of that vote. So ' +
     'c reported a transfer that will never be completed.',

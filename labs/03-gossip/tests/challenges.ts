@@ -59,6 +59,7 @@ export const killARumour: Challenge = {
       'both timers again.',
   ],
   limits: `the update, and then ${CYCLES_MAX} cycles each at s1 and s2, with no deliveries to s3`,
+  headline: 'The rumour has died too soon',
   moral: 'Each site guessed from its own contacts that everybody knew, and the guess was wrong.',
   fix:
     'Back rumours up with anti-entropy: now and then, each site compares its whole ' +

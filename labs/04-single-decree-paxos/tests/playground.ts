@@ -188,6 +188,7 @@ const challenges: Challenge[] = [
       'After p1’s accept is refused, fire p1’s timer. Deliver its new prepare to an acceptor, and then p2’s accept.',
     ],
     limits: 'two attempts by p1, one by p2, and no acceptance',
+    headline: 'The proposers pre-empt each other',
     moral:
       'Each proposer’s prepare arrived before the other’s accept. That can go on forever, even if nothing is lost ' +
       'and nobody crashes: Paxos is safe under any timing, but does not always make progress.',
@@ -214,6 +215,7 @@ const challenges: Challenge[] = [
       'Once both have accepted x, crash a2 and restart it. Only then let p2 begin.',
     ],
     limits: 'one attempt by each proposer, and one crash of an acceptor',
+    headline: 'Two values are chosen',
     moral:
       'Two majorities always share an acceptor, but that helps only if it remembers. After its crash, a2 helped one ' +
       'proposer as if it had never heard from the other.',

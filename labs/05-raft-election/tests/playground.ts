@@ -98,11 +98,10 @@ const oneLeaderAtATime = property<{ leader: NodeId | null }>({
   },
 });
 
-const threeServers: Pick<Challenge, 'protocol' | 'nodes' | 'network' | 'caption' | 'hiddenFields'> = {
+const threeServers: Pick<Challenge, 'protocol' | 'nodes' | 'network' | 'hiddenFields'> = {
   protocol,
   nodes: cluster(timeout(150), timeout(150), timeout(150)),
   network: 'set',
-  caption: ({ status: { role, term, votedFor } }) => `${role}, term ${term}, voted for ${votedFor ?? 'nobody'}`,
   // All logs stay empty.
   hiddenFields: ['lastLogIndex', 'lastLogTerm', 'prevLogIndex', 'prevLogTerm', 'entries', 'leaderCommit', 'round'],
 };
@@ -131,6 +130,7 @@ const challenges: Challenge[] = [
       'Let s2 vote for s1. Crash s2, restart it, and let it vote for s3. Deliver both replies.',
     ],
     limits: 'one term and one crash',
+    headline: 'Two leaders in one term',
     moral:
       'A server voted, crashed, and voted again in the same term. Two majorities always share a server, and that ' +
       'server’s single vote is all that limits a term to one leader.',
@@ -170,6 +170,7 @@ const challenges: Challenge[] = [
       'Elect s1 with the vote of s2. Then fire s2’s timer and let s3 vote for it, but deliver nothing more to s1.',
     ],
     limits: 'two elections',
+    headline: 'Two leaders at the same moment',
     moral:
       'Raft promises one leader per term, not one at a time. A majority has moved to a later term and will refuse ' +
       'the old leader, but it does not know that yet, and could mislead a client.',

@@ -139,6 +139,7 @@ const loseAnEntry: Challenge = {
     'Then elect s3. s2 has already voted in term 4, so s3 needs term 5.',
   ],
   limits: 'terms up to 5, with s1 and s3 as candidates',
+  headline: 'A leader lacks a committed entry',
   moral:
     'Voters compare the terms of their last entries. So a server without an old entry can still win, and overwrite ' +
     'that entry, even when a majority has it.',
@@ -178,6 +179,7 @@ const commitByReading: Challenge = {
     'Send s1 both requests, but deliver none of its new messages. Then let s3 elect s2.',
   ],
   limits: 'one more timeout, at s2',
+  headline: 'A leader lacks a committed write',
   moral:
     'Only s1 had the write when it told Ann that it was done. s2 and s3 are a majority, and neither has ' +
     'it, so their leader will overwrite it.',

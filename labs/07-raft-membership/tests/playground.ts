@@ -139,6 +139,7 @@ const splitTheCluster: Challenge = {
     'Let s2 commit with s3 alone, and keep its entries away from s4. Then elect s1 with the vote of s4.',
   ],
   limits: 'one election by s1 and one by s2',
+  headline: 'Two quorums that do not overlap',
   moral:
     'Each change removed just one server, but the two configurations are two steps apart, so their majorities need ' +
     'not overlap.',
@@ -185,6 +186,7 @@ const smallQuorum: Challenge = {
     'Elect s2, and commit its no-op with s3 alone. Then fire s1’s election timer, and let s4 vote for it.',
   ],
   limits: 'one election by s1 and one by s2',
+  headline: 'Two quorums that do not overlap',
   moral:
     's2 and s3 are two of four voters, and s1 and s4 are two of three. The two groups share no server, so nobody ' +
     'who voted for s1 had the committed entry.',
@@ -228,6 +230,7 @@ const splitWhileGrowing: Challenge = {
     'Elect s1 with s2 and s4, and commit its new entry with s4 and s5 alone. Then let s2 elect s3.',
   ],
   limits: 'one timeout at s1 and one at s3',
+  headline: 'Two quorums that do not overlap',
   moral:
     's2 voted for s1, but a vote copies no entries, so s2 and s3 kept the old configuration. They are a majority of ' +
     'the old three, while s1, s4 and s5 are a majority of the new five. Each group can now decide without the other.',

@@ -69,6 +69,7 @@ export const confirmedAndLost: Challenge = {
     'Once WAIT has returned, deliver all three orders, and let a and b copy c’s data.',
   ],
   limits: 'orders from op only after WAIT has confirmed the write, and no crashes, duplicates or repeated psyncs',
+  headline: 'A confirmed write is gone',
   moral:
     'Two of three servers had the write, and it is gone. WAIT counts copies, but has no say in who becomes the master.',
   fix:
@@ -76,10 +77,6 @@ export const confirmedAndLost: Challenge = {
     'out takes an election like Raft’s, in which a and b would have refused to vote for c.',
   protocol: redis.partA.protocol,
   goal: confirmedKept,
-  caption({ node, status }) {
-    if (node === 'op') return 'operator';
-    return `${status.master === null ? 'master' : `replica of ${status.master}`}, offset ${status.offset}`;
-  },
   nodes: operated,
   layout: besideOperator,
   network: 'multiset',

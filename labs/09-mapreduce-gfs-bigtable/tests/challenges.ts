@@ -60,6 +60,7 @@ export const challenges: Challenge[] = [
       'Let t2 take the lock. Deliver t1’s append after t2 has read the log, but before its fence. Send the get last.',
     ],
     limits: 'one request for the lock by each server, t1’s first, no keep-alives, and no refused put or get',
+    headline: 'A get misses an acknowledged put',
     moral:
       't1 had lost its lock, but its append reached the log after t2 had read it, and before the fence. So t1 ' +
       'acknowledged a write that t2 never saw.',

@@ -69,6 +69,7 @@ const writeSkew: Challenge = {
       'Then deliver the rest, until both clients have their results.',
   ],
   limits: 'one request for each client, and no crashes',
+  headline: 'Neither transaction saw the other',
   moral:
     'The two wrote different keys, so their locks never met. Yet each missed the write of the other, so neither can ' +
     'have come first. This is called write skew.',

@@ -37,7 +37,7 @@ function flawsWith(timer: string, parts = 'AAAA'): ProvenFlaw[] {
       return wrong < 0 ? { moves: answer, violation: 'Broken.', log: [] } : { moves: moves.slice(0, wrong), log: [] };
     };
     const texts = { variant, part, flaw: 'A flaw.', situation: '', guarantee: 'A guarantee.', cause: 'The cause.' };
-    const game = { position: (moves: string[]) => ({ ...position(moves), limits: '' }), summaries: () => [] };
+    const game = { position: (moves: string[]) => ({ ...position(moves), limits: '', history: [] }) };
     const flaw = { ...texts, answer, nodes: ['s1', 's2'], graph: { fewestMoves: 2, timer }, game };
     return flaw as unknown as ProvenFlaw; // nothing else is used
   });

@@ -9,9 +9,8 @@ const game = {
   position(wanted: string[]) {
     const impossible = wanted.findIndex((move) => move !== 'wait' && move !== 'crash s1');
     const moves = impossible < 0 ? wanted : wanted.slice(0, impossible);
-    return { moves, log: [], violation: moves.includes('crash s1') ? 's1 has lost it.' : undefined };
+    return { moves, history: moves, log: [], violation: moves.includes('crash s1') ? 's1 has lost it.' : undefined };
   },
-  summaries: (moves: string[]) => moves,
 };
 const material = { hash: record.material, flaws: new Map([['c', { game }]]) } as unknown as Material;
 

@@ -39,7 +39,7 @@ export interface ReplayedRun {
   /** Sentences: what it violates, or why it does not win. */
   readonly outcome: string;
   /** One for each listed move that could be made. */
-  readonly summaries: readonly (MoveSummary | undefined)[];
+  readonly summaries: readonly MoveSummary[];
   /** Move 0 is what happened before the first. */
   readonly log: readonly { readonly move: number; readonly text: string }[];
 }
@@ -119,8 +119,8 @@ function distinct<T extends Answer>(answers: readonly T[], field: keyof Answer):
 export function replay(moves: readonly string[], flaw: ProvenFlaw | undefined, rename: Rename): ReplayedRun {
   if (flaw === undefined)
     return { moves, isWon: false, outcome: 'The lab no longer has this flaw.', summaries: [], log: [] };
-  const { moves: made, violation, log } = rename(flaw.game.position(rename(moves)));
-  const summaries = rename(flaw.game.summaries(rename(made.slice(0, LISTED_MOVES_MAX))));
+  const { moves: made, violation, log, history } = rename(flaw.game.position(rename(moves)));
+  const summaries = history.slice(0, LISTED_MOVES_MAX);
   if (violation !== undefined) return { moves: made, isWon: true, outcome: violation, summaries, log };
   const outcome =
     made.length < moves.length ? `Move ${made.length + 1} is not possible.` : 'The guarantee still holds at its end.';

@@ -6,6 +6,7 @@ import { MARKS } from '../../../web/exam/page-data.ts';
 import { bundle } from '../../../web/page/bundle.ts';
 import { headOf } from '../../../web/page/document.ts';
 import type { MoveSummary } from '../../../web/playground/challenge/position.ts';
+import { sentence } from '../../../web/playground/challenge/sentence.ts';
 import type { ProvenFlaw } from '../../check/flaws.ts';
 import { versionName } from './deal.ts';
 import { nameAndId, type RejectedFile } from './hand-ins.ts';
@@ -126,6 +127,5 @@ function runHtml({ moves, summaries, log, outcome }: ReplayedRun): string {
 /** In the words that the student saw. A move that could not be made has only its name. */
 function moveHtml(move: string, summary: MoveSummary | undefined): string {
   if (summary === undefined) return `<code>${safe(shorten(move, 100))}</code>`;
-  const { cause, changes, effects } = summary;
-  return `${safe(cause)}. <span class="aside">${safe([...changes, ...effects].join(' · '))}</span>`;
+  return `${safe(sentence(summary.cause))} <span class="aside">${safe(summary.effects)}</span>`;
 }

@@ -1,36 +1,123 @@
-/** Works out what the view of a challenge shows, without touching the DOM. */
+/** Works out what the screen of a challenge shows, without touching the DOM. */
+import type { NodeId } from '#contract';
 import type { ChallengeText } from '../../../grading/course/playground.ts';
-import { HELD_SHARE, type Scene, type SceneMessage } from '../scene.ts';
-import type { MoveOption, Position } from './position.ts';
-
-export type Delivery = MoveOption & { readonly message: NonNullable<MoveOption['message']> };
+import type { Blame, Scene, SceneMessage, SceneMove } from '../../stage/scene.ts';
+import type { Envelope, MoveOption, Position } from './position.ts';
 
 /** An exam has no hints, and explains nothing. */
-export type ShownText = Pick<ChallengeText, 'objective' | 'task'> & Partial<ChallengeText>;
+export type ShownText = Pick<ChallengeText, 'title' | 'objective' | 'task'> & Partial<ChallengeText>;
 
-/** A position, and how it differs from the one that was on screen before it. */
-export interface Display {
-  readonly position: Position;
-  /** Each node that has had a move of its own → the kind of its first. It keeps its row of buttons from then on. */
-  readonly actors: ReadonlyMap<string, MoveOption['kind']>;
-  /** The messages that have not been delivered, in the order of their buttons. */
-  readonly waiting: readonly Delivery[];
-  /** The move that has just been made. Undefined if the player came here in another way, such as Undo. */
-  readonly made: MoveOption | undefined;
-  /** The waiting messages that this move added. */
-  readonly added: readonly Delivery[];
+export type PositionAfter = (moves: readonly string[]) => Promise<Position>;
+
+/** A run to watch instead of the player's own game: somebody else's solution, or an attack on another program. */
+export interface Replay {
+  /** "A shared solution" */
+  readonly title: string;
+  readonly positionAfter: PositionAfter;
+  /** They are made as far as they are possible. */
+  readonly moves: readonly string[];
+  /** It plays by itself. Otherwise it waits for Next move. */
+  readonly plays: boolean;
+  /** The title of the red banner. Default: one that fits any violation. */
+  readonly headline?: string | undefined;
+  /** The green banner, if the last position violates nothing. */
+  readonly held?: Held | undefined;
 }
 
-export const isDelivery = (option: MoveOption): option is Delivery => option.message !== undefined;
-
-export function displayOf(position: Position, before?: Display, made?: MoveOption): Display {
-  const waiting = position.options.filter(isDelivery).filter(({ message }) => !message.wasDelivered);
-  const earlier = before?.waiting.map(({ move }) => move) ?? [];
-  const added = made === undefined ? [] : waiting.filter(({ move }) => !earlier.includes(move));
-  const actors = new Map(before?.actors);
-  for (const { node, kind } of position.options) if (kind !== 'deliver' && !actors.has(node)) actors.set(node, kind);
-  return { position, actors, waiting, made, added };
+export interface Held {
+  readonly title: string;
+  readonly text: string;
+  /** They are outlined. */
+  readonly nodes?: readonly NodeId[] | undefined;
+  /** The numbers of the moves that decided the run. The messages that they delivered return to the stage. */
+  readonly moves?: readonly number[] | undefined;
 }
+
+/** How a run ends: its banner, and what the stage and the timeline point out. */
+export interface Ending {
+  readonly outcome: Blame['outcome'];
+  readonly title: string;
+  readonly text: string;
+  readonly nodes: readonly NodeId[];
+  readonly messages: readonly Envelope[];
+  readonly moves: readonly number[];
+}
+
+/** `last`: the last position of a run. Undefined if that run is undecided. */
+export function endingOf(last: Position, { headline, held }: Pick<Replay, 'headline' | 'held'>): Ending | undefined {
+  const { violation, rule, blame, history } = last;
+  if (violation !== undefined) {
+    const text = `This violates the rule ${rule.name}: ${rule.text}`;
+    const title = headline ?? 'The protocol is broken';
+    return { outcome: 'violated', title, text, nodes: [], messages: [], moves: [], ...blame };
+  }
+  if (held === undefined) return undefined;
+  const { title, text, nodes = [], moves = [] } = held;
+  const delivered = moves.flatMap((move) => history[move - 1]?.message ?? []);
+  const messages = [...new Map(delivered.map((it) => [it.key, it])).values()];
+  return { outcome: 'held', title, text, nodes, messages, moves };
+}
+
+export interface SceneControls {
+  readonly choose: (option: MoveOption) => void;
+  /** The move that the tutorial asks for. */
+  readonly suggested?: string | undefined;
+}
+
+const icons: { readonly [Kind in Exclude<MoveOption['kind'], 'deliver'>]: SceneMove['icon'] } = {
+  fire: 'timer',
+  request: 'request',
+  crash: 'crash',
+  restart: 'restart',
+};
+
+/** Without `controls`, it offers no moves. */
+export function sceneOf(position: Position, controls?: SceneControls, ending?: Ending): Scene {
+  const { layout, cuts, waiting, received } = position;
+  const options = controls === undefined ? [] : position.options;
+  const moveOf = (option: MoveOption, isSuggested = option.move === controls?.suggested) => ({
+    name: option.move,
+    refusal: option.refusal,
+    isSuggested,
+    make: () => controls?.choose(option),
+  });
+  const buttonsAt = (node: NodeId): SceneMove[] =>
+    options.flatMap((it) =>
+      it.node === node && it.kind !== 'deliver' ? { ...moveOf(it), label: it.label, icon: icons[it.kind] } : [],
+    );
+  // Of several equal messages, the tutorial points at the oldest.
+  const suggested = [...waiting, ...received].find(({ move }) => move !== undefined && move === controls?.suggested);
+  const deliverable = (envelope: Envelope): SceneMessage => {
+    const option = options.find(({ move }) => move === envelope.move);
+    return { ...messageOf(envelope), move: option && moveOf(option, envelope === suggested) };
+  };
+  const receivedBy = (node: NodeId) => (controls === undefined ? [] : received.filter(({ to }) => to === node));
+  return {
+    layout,
+    cuts,
+    nodes: position.nodes.map((it) => ({
+      ...it,
+      moves: buttonsAt(it.id),
+      received: receivedBy(it.id).map(deliverable),
+    })),
+    messages: waiting.map(deliverable),
+    blame: ending && { outcome: ending.outcome, nodes: ending.nodes, messages: ending.messages.map(returned) },
+  };
+}
+
+/** Only a single move is animated, forwards or backwards. */
+export function motionBetween(before: Position, after: Position): Scene['motion'] {
+  const step = after.moves.length - before.moves.length;
+  if (step === 1) return 'forward';
+  return step === -1 ? 'backward' : undefined;
+}
+
+const messageOf = ({ key, from, to, phrase, raw }: Envelope): SceneMessage => ({ key, from, to, phrase, raw });
+
+const returned = (envelope: Envelope): SceneMessage => ({
+  ...messageOf(envelope),
+  note: envelope.sentIn === 0 ? 'sent at the start' : `sent in move ${envelope.sentIn}`,
+});
 
 /** The index of the tutorial's next step. Undefined if there is none, or if the player has made other moves. */
 export function tutorialStep({ tutorial = [] }: ShownText, moves: readonly string[]): number | undefined {
@@ -44,46 +131,13 @@ export function movesFollowed(tutorial: readonly Pick<MoveOption, 'move'>[], mov
 }
 
 /** Says so if the player can no longer win, or has nearly run out of moves. */
-export function deadEndOf(position: Pick<Position, 'options' | 'violation' | 'isLost'>): string | undefined {
-  const { options, violation, isLost } = position;
+export function deadEndOf(position: Pick<Position, 'options' | 'received' | 'violation' | 'isLost'>) {
+  const { options, received, violation, isLost } = position;
   if (violation !== undefined) return undefined;
   const allowed = options.filter(({ refusal }) => refusal === undefined);
-  if (allowed.length === 0) return 'This is a dead end: there are no moves left. Undo, or start again.';
-  if (isLost) return 'You can no longer win from here. Undo, or start again.';
-  if (allowed.every(({ message }) => message?.wasDelivered))
-    return 'All that is left is to deliver a message again. If that does not help, undo or start again.';
+  if (allowed.length === 0) return 'This is a dead end: there are no moves left. Undo, or start over.';
+  if (isLost) return 'You can no longer win from here. Undo, or start over.';
+  if (allowed.every(({ move }) => received.some((it) => it.move === move)))
+    return 'All that is left is to deliver a message again. If that does not help, undo or start over.';
   return undefined;
-}
-
-/** How long a dot takes to cross a whole link, in ms. No move is animated for longer. */
-export const CROSSING_MS = 500;
-
-/**
- * The cluster `elapsed` ms after the move. A waiting message rests part of the way along its link. First the delivered
- * one goes the rest of the way, and then the new ones set out.
- */
-export function sceneOf({ position, waiting, made, added }: Display, elapsed: number): Scene {
-  const delivered = made !== undefined && isDelivery(made) ? made : undefined;
-  const arrival = delivered === undefined ? 0 : (1 - HELD_SHARE) * CROSSING_MS;
-  const messages = waiting.filter((it) => !added.includes(it)).map(restingDot);
-  if (delivered !== undefined && elapsed < arrival)
-    messages.push({ ...movingDot(delivered, arrival - CROSSING_MS), key: 'delivered' });
-  else if (elapsed < arrival + HELD_SHARE * CROSSING_MS) messages.push(...added.map((it) => movingDot(it, arrival)));
-  else messages.push(...added.map(restingDot));
-  const { layout, cuts, picture } = position;
-  const untimed = { hasStarted: true, isPaused: false, waiting: 0, timers: [] };
-  const nodes = position.nodes.map(({ id, isUp }) => ({ ...untimed, id, isUp }));
-  const rows = position.nodes.map(({ id, caption }) => {
-    const row = picture.rows.find(({ node }) => node === id) ?? { node: id, summary: '' };
-    return caption === undefined ? row : { ...row, summary: caption, badge: '' };
-  });
-  return { layout, cuts, picture: { rows }, nodes, messages, hasTwoLineCaptions: true };
-}
-
-function restingDot({ move, node, message: { from, text, mark } }: Delivery): SceneMessage {
-  return { key: move, from, to: node, text, mark, left: 0 };
-}
-
-function movingDot(delivery: Delivery, left: number): SceneMessage {
-  return { ...restingDot(delivery), left, arrives: left + CROSSING_MS };
 }

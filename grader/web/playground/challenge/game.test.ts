@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { Challenge } from '#course';
 import { Client, search, totalIsNever } from '../../../dev/support/small-challenge.ts';
 import type { Prune } from '../../../engine/model-checker/model.ts';
+import type { StageDescription } from '../../../engine/trace/stage.ts';
 import type { Game } from './game.ts';
 
 /** Tries every sequence of the moves that the page offers. */
@@ -35,6 +36,11 @@ describe.each(['set', 'multiset', 'fifo'] as const)('on a %s network', (network)
         expect(game.counterexample(moves) !== null).toBe(isWon);
         expect(new Set(position.log.map(({ move }) => move)).size).toBe(moves.length + 1);
         expect(new Set(position.options.map(({ move }) => move)).size).toBe(position.options.length);
+        expect(position.history).toHaveLength(moves.length);
+        const deliveries = position.options.filter(({ kind }) => kind === 'deliver').map(({ move }) => move);
+        const envelopes = [...position.waiting, ...position.received];
+        if (!isWon) expect(new Set(envelopes.map(({ move }) => move))).toEqual(new Set(deliveries));
+        expect(new Set(envelopes.map(({ key }) => key)).size).toBe(envelopes.length);
         for (const { move, refusal } of position.options) expect(game.judge([...moves, move]).refusal).toBe(refusal);
       }
     });
@@ -74,7 +80,7 @@ test('a move beyond the limits is refused even if it would win', () => {
 
 test('the player is told when something is lost at a node that is down', () => {
   const { game } = search({ network: 'fifo', crashes: { most: 1 } });
-  const causeAfter = (...moves: string[]) => game.position(moves).lastMove?.cause;
+  const causeAfter = (...moves: string[]) => game.position(moves).history.at(-1)?.cause;
   expect(causeAfter('crash c1', 'request c1')).toBe('c1 is down, so the request is lost');
   expect(causeAfter(...sent, 'crash s1', 'deliver c1 s1 add')).toBe('s1 is down, so the message is lost');
 });
@@ -98,11 +104,14 @@ test('in a small world, a position is proven lost exactly if no moves win', () =
   expect(verdicts.size).toBe(2);
 });
 
-test('a world can choose its captions, and hide fields from the buttons but not from the log', () => {
-  const { game } = search({ caption: (node) => `sent ${node.sent.length}`, hiddenFields: ['amount'] });
-  const { nodes, options, log } = game.position(sent);
-  expect(nodes.map(({ caption }) => caption)).toEqual(['sent 4', 'sent 0']);
-  expect(options.at(-1)?.message?.text).toBe('add');
+test('a world can choose its words, and hide fields from the envelopes but not from the log', () => {
+  const stage: StageDescription = { message: ({ type }) => (type === 'add' ? 'More!' : 'Hm'), request: () => 'Go' };
+  const { waiting, history, log } = search({ stage, hiddenFields: ['amount'] }).game.position(sent);
+  expect(history.map(({ cause, effects }) => [cause, effects])).toEqual([
+    ['c1 gets the request “Go”', 'It sends “Hm” to itself.'],
+    ['c1 receives “Hm” from itself', 'It sends “More!” to s1.'],
+  ]);
+  expect(waiting[0]).toMatchObject({ phrase: { words: 'More!' }, raw: 'add', sentIn: 2 });
   expect(log.at(-1)?.text).toContain('amount=2');
 });
 
@@ -111,11 +120,25 @@ test('moves after a win are ignored', () => {
   expect(game.position([...answer, 'anything'])).toMatchObject({ moves: answer, refusal: undefined, options: [] });
 });
 
-test('a message counts as delivered until it is sent again', () => {
-  const { game } = search({ network: 'set', opening: sent });
+test('on a set, each copy of a message is an envelope, and only the last delivery leaves it at its receiver', () => {
+  const { game } = search({ network: 'set', opening: sent, goal: totalIsNever(3) });
   const add = 'deliver c1 s1 add';
-  const after = (...moves: string[]) => game.position(moves).options.find(({ move }) => move === add)?.message;
-  expect([after(), after(add), after(add, 'fire c1 soon')].map((it) => it?.wasDelivered)).toEqual([false, true, false]);
+  const keysAfter = (...moves: string[]) => {
+    const { waiting, received } = game.position(moves);
+    return [waiting, received].map((envelopes) => envelopes.filter(({ move }) => move === add).map(({ key }) => key));
+  };
+  const [[first, second] = []] = keysAfter();
+  expect(keysAfter()).toEqual([[first, second], []]);
+  expect(keysAfter(add)).toEqual([[second], []]);
+  expect(keysAfter(add, add)).toEqual([[], [second]]);
+  expect(keysAfter(add, add, 'fire c1 soon').map(({ length }) => length)).toEqual([1, 0]);
+
+  const { blame } = game.position([add, 'fire c1 soon', add, add]);
+  expect(blame, 'the third copy, not the first').toMatchObject({
+    nodes: ['s1'],
+    moves: [4],
+    messages: [{ sentIn: 2 }],
+  });
 });
 
 test.each<[string, Partial<Challenge>]>([

@@ -2,7 +2,7 @@
  * A challenge that is ready to play. The model checker decides which moves are allowed and which ones win; the
  * simulator only replays them for display. A game keeps no position: every question comes with all the moves so far.
  */
-import type { Json, NodeId } from '#contract';
+import type { NodeId } from '#contract';
 import { drawFrom } from '../../../engine/base/draw.ts';
 import type { NodeRunner } from '../../../engine/model-checker/nodes/node-runner.ts';
 import { GraphPlayer, type StateGraph } from '../../../engine/model-checker/nodes/state-graph.ts';
@@ -12,24 +12,21 @@ import { StateBackend } from '../../../engine/model-checker/paths/state-backend.
 import { identityOf, type NamedMove, Stepper, type Walk } from '../../../engine/model-checker/paths/stepper.ts';
 import { Machine } from '../../../engine/model-checker/states/machine.ts';
 import type { Bounds } from '../../../engine/simulator/effects.ts';
-import { messageType } from '../../../engine/simulator/messages.ts';
-import { RunState } from '../../../engine/simulator/run-state.ts';
-import { describeUntimedInFull } from '../../../engine/trace/describe.ts';
+import { phraseOf, requestLabel, timerLabel } from '../../../engine/trace/describe-stage.ts';
 import type { TraceEvent } from '../../../engine/trace/events.ts';
-import type { DrawPicture, NodeView, Picture } from '../../../engine/trace/picture.ts';
-import { isRecord, short, status } from '../../../engine/trace/short.ts';
+import type { DrawPicture } from '../../../engine/trace/picture.ts';
+import type { StageDescription } from '../../../engine/trace/stage.ts';
 import { compileProtocol } from '../../../grading/course/compile-protocol.ts';
 import { defaultLayout } from '../../../grading/course/layout.ts';
 import { choicesOf } from '../../../grading/course/make-world.ts';
 import { type ChallengeWorld, modelCheckOf } from '../../../grading/course/playground.ts';
 import type { ModelCheck } from '../../../grading/course/suite.ts';
 import type { Counterexample } from '../../../grading/judge/report.ts';
-import { counterexampleOf, picturedFailureOf } from '../../../grading/judge/runs/counterexample.ts';
+import { counterexampleOf } from '../../../grading/judge/runs/counterexample.ts';
 import { judgeRun } from '../../../grading/judge/runs/judge-run.ts';
 import type { LabManifest } from '../session.ts';
-import { Marks } from '../view.ts';
-import type { MoveOption, MoveSummary, Position } from './position.ts';
-import { summariseMove, TEXT_MAX } from './summary.ts';
+import type { MoveOption, Position } from './position.ts';
+import { ShownRun, STEP_DURATION } from './shown-run.ts';
 
 export interface ChallengeGraph extends StateGraph {
   readonly fewestMoves: number;
@@ -43,6 +40,7 @@ export interface RunningProgram extends Pick<ChallengeGraph, 'fewestMoves' | 're
 export interface GameLab {
   readonly bounds: Bounds;
   readonly picture?: DrawPicture | undefined;
+  readonly stage?: StageDescription | undefined;
   readonly manifest: LabManifest;
 }
 
@@ -54,9 +52,6 @@ export interface Judgement {
   readonly refusal?: string | undefined;
 }
 
-/** In µs: see `PathDirector`. */
-const STEP_DURATION = 1000;
-
 /** Few enough for a phone to search after every move. */
 const LOOKAHEAD_STATES = 500;
 
@@ -64,6 +59,7 @@ export class Game {
   private readonly world: ChallengeWorld;
   private readonly fewestMoves: number;
   private readonly lab: GameLab;
+  private readonly stage: StageDescription;
   private readonly test: ModelCheck;
   private readonly program: NodeRunner;
   private readonly stepper: Stepper;
@@ -74,6 +70,7 @@ export class Game {
     this.world = world;
     this.fewestMoves = graph.fewestMoves;
     this.lab = lab;
+    this.stage = { ...lab.stage, ...world.stage };
     this.test = modelCheckOf(world);
     this.program = 'runner' in graph ? graph.runner : new GraphPlayer(graph);
     const machine = new Machine(this.test, compileProtocol(world.protocol), this.program, graph.readsClock);
@@ -92,19 +89,13 @@ export class Game {
 
   /** `moves` may be any strings. */
   position(moves: readonly string[]): Position {
-    const { limits, network, nodes, layout = defaultLayout(nodes) } = this.world;
+    const { limits, network, nodes, goal, layout = defaultLayout(nodes) } = this.world;
     const { walk, made, refusal } = this.play(moves);
     const replayed = this.simulate(walk);
-    const { events } = replayed;
-    const state = new RunState(nodes);
-    for (const event of events) state.add(event);
-    const waiting = waitingAfter(events, network);
-    const placeOf = ({ step }: NamedMove) => waiting.indexOf(identityOf(step));
-    const listed = this.stepper.moves(walk).sort((a, b) => placeOf(a) - placeOf(b));
-    const moveOf = ({ at }: TraceEvent) => Math.max(0, Math.floor(at / STEP_DURATION) - this.start.steps.length);
-    const last = made === 0 ? undefined : events.find((it) => moveOf(it) === made);
-    const picture = state.picture(this.lab.picture, picturedFailureOf(this.test, replayed, this.lab.manifest));
-    const marks = marksIn(this.world, events);
+    const run = new ShownRun(this.world, this.stage, replayed.events, this.start.steps.length);
+    const possible = this.stepper.moves(walk);
+    const deliveries = possible.filter(({ step }) => step.kind === 'deliver');
+    const counterexample = counterexampleOf(this.test, 0, replayed, this.lab.manifest);
     return {
       moves: moves.slice(0, made),
       refusal,
@@ -113,24 +104,15 @@ export class Game {
       network,
       layout,
       cuts: cutsOf(this.world),
-      picture,
+      rule: { name: goal.id, text: goal.rule },
       violation: walk.violation,
-      nodes: state.nodes.map((it) => ({
-        id: it.node,
-        isUp: it.isUp,
-        status: it.isUp && it.status !== null ? status(it.status, TEXT_MAX) : '',
-        caption: this.captionOf(it, picture),
-        outputs: it.outputs.map(({ value }) => short(value, TEXT_MAX)),
-      })),
-      log: events.map((event) => ({ move: moveOf(event), text: describeUntimedInFull(event) })),
-      lastMove: last && summariseMove(last, events.slice(0, last.n)),
-      flawRuns: events
-        .filter((it) => it.kind === 'handler')
-        .flatMap((it, nth) => {
-          const values = replayed.notes[nth];
-          return values === undefined ? [] : { move: moveOf(it), node: it.node, values };
-        }),
-      options: listed.map((move) => this.optionOf(move, waiting, marks)),
+      blame: counterexample === null ? undefined : run.blame(counterexample),
+      nodes: run.nodes,
+      ...run.messages(new Map(deliveries.map(({ step, name }) => [identityOf(step), name]))),
+      options: possible.map((move) => this.optionOf(move)),
+      history: run.history,
+      log: run.log,
+      flawRuns: run.flawRuns(replayed.notes),
     };
   }
 
@@ -155,16 +137,6 @@ export class Game {
   counterexample(moves: readonly string[]): Counterexample | null {
     const { manifest, picture } = this.lab;
     return counterexampleOf(this.test, 0, this.simulate(this.play(moves).walk), manifest, picture);
-  }
-
-  /** What each of the moves did, as far as they can be made. */
-  summaries(moves: readonly string[]): (MoveSummary | undefined)[] {
-    const { walk, made } = this.play(moves);
-    const { events } = this.simulate(walk);
-    return Array.from({ length: made }, (_, nth) => {
-      const event = events.find(({ at }) => Math.floor(at / STEP_DURATION) === this.start.steps.length + nth + 1);
-      return event && summariseMove(event, events.slice(0, event.n));
-    });
   }
 
   /** The event of each move that can be made, and what has ended them. A handler that fails ends the events. */
@@ -234,14 +206,6 @@ export class Game {
     return { judged, events, notes: backend.notes };
   }
 
-  private captionOf(node: NodeView, { rows }: Picture): string | undefined {
-    if (this.world.caption !== undefined) return node.isUp ? this.world.caption(node) : '';
-    const hasStatus = Object.keys(node.status ?? {}).length > 0;
-    if (this.lab.picture === undefined && hasStatus) return status(node.status, TEXT_MAX);
-    const row = rows.find((it) => it.node === node.node);
-    return row?.summary || row?.badge ? undefined : node.role;
-  }
-
   private refusalOf({ obstacle, step }: NamedMove): string | undefined {
     const node = step.kind === 'deliver' ? step.to : step.node;
     switch (obstacle) {
@@ -262,61 +226,24 @@ export class Game {
     }
   }
 
-  private optionOf(move: NamedMove, waiting: readonly string[], marks: Marks): MoveOption {
-    const { step, subject, copies } = move;
-    const { network, hiddenFields = [] } = this.world;
-    const text = short(withoutFields(subject, hiddenFields), TEXT_MAX);
+  private optionOf(move: NamedMove): MoveOption {
+    const { step, subject } = move;
     const common = { move: move.name, refusal: this.refusalOf(move) };
     switch (step.kind) {
-      case 'deliver': {
-        const type = messageType(subject);
-        const wasDelivered = network === 'set' && step.from !== step.to && !waiting.includes(identityOf(step));
-        const message = { from: step.from, text, mark: marks.of(type), copies, wasDelivered };
-        return { ...common, kind: 'deliver', node: step.to, label: type, message };
-      }
+      case 'deliver':
+        return { ...common, kind: 'deliver', node: step.to, label: phraseOf(subject, this.stage).words };
       case 'timer':
-        return { ...common, kind: 'fire', node: step.node, label: step.name };
+        return { ...common, kind: 'fire', node: step.node, label: timerLabel(step.name, this.stage) };
       case 'request':
-        return { ...common, kind: 'request', node: step.node, label: text };
+        return { ...common, kind: 'request', node: step.node, label: requestLabel(subject, this.stage) };
       case 'crash':
+        return { ...common, kind: 'crash', node: step.node, label: 'Crash' };
       case 'restart':
-        return { ...common, kind: step.kind, node: step.node, label: step.kind };
+        return { ...common, kind: 'restart', node: step.node, label: 'Restart' };
       default:
         return step satisfies never;
     }
   }
-}
-
-function withoutFields(message: Json, fields: readonly string[]): Json {
-  if (!isRecord(message)) return message;
-  return Object.fromEntries(Object.entries(message).filter(([field]) => !fields.includes(field)));
-}
-
-/**
- * The messages that have not arrived since they were sent, by `identityOf`. A reply takes the place of its request, and
- * other new messages come last, so that few buttons move.
- */
-function waitingAfter(events: readonly TraceEvent[], network: ChallengeWorld['network']): string[] {
-  const identity = (from: NodeId, to: NodeId, message: Json) => identityOf({ kind: 'deliver', from, to, message });
-  let waiting: string[] = [];
-  for (const event of events) {
-    if (event.kind !== 'handler') continue;
-    const { node, cause, effects } = event;
-    const sent = effects.flatMap((it) => (it.kind === 'send' ? identity(node, it.to, it.message) : []));
-    const place = cause.kind === 'deliver' ? waiting.indexOf(identity(cause.from, node, cause.message)) : -1;
-    if (place < 0) waiting.push(...sent);
-    else waiting = [...waiting.toSpliced(place, 1, ...sent.slice(0, 1)), ...sent.slice(1)];
-    if (network === 'set') waiting = [...new Set(waiting)];
-  }
-  return waiting;
-}
-
-/** Types that the protocol does not declare are marked in the order of their first use, so no move changes a mark. */
-function marksIn({ protocol }: ChallengeWorld, events: readonly TraceEvent[]): Marks {
-  const marks = new Marks(protocol);
-  const effects = events.flatMap((event) => (event.kind === 'handler' ? event.effects : []));
-  for (const effect of effects) if (effect.kind === 'send') marks.of(messageType(effect.message));
-  return marks;
 }
 
 function cutsOf({ partition = [[], []] }: ChallengeWorld): Position['cuts'] {

@@ -1,9 +1,7 @@
 /** Asks a worker for the positions of a challenge. `worker.browser.ts` answers. */
 import { startWorker } from '../page/start-worker.browser.ts';
 import type { PositionReply, PositionRequest } from '../page-data.ts';
-import type { Position } from './position.ts';
-
-export type PositionAfter = (moves: readonly string[]) => Promise<Position>;
+import type { PositionAfter } from './display.ts';
 
 /**
  * The first call starts a worker for this challenge alone. No program ever runs in it, so unlike the simulator's worker

@@ -2,8 +2,9 @@
 import { explore } from '../../../engine/model-checker/explore.ts';
 import type { SearchBounds } from '../../../engine/model-checker/model.ts';
 import { LocalStates } from '../../../engine/model-checker/nodes/local-states.ts';
-import { GraphRecorder } from '../../../engine/model-checker/nodes/state-graph.ts';
+import { GraphPlayer, GraphRecorder } from '../../../engine/model-checker/nodes/state-graph.ts';
 import type { LiveProgram } from '../../../engine/simulator/live-backend.ts';
+import { compileProtocol } from '../../../grading/course/compile-protocol.ts';
 import { CourseError } from '../../../grading/course/errors.ts';
 import { settingOf } from '../../../grading/course/make-world.ts';
 import { type ChallengeWorld, modelCheckOf } from '../../../grading/course/playground.ts';
@@ -48,4 +49,12 @@ export function findWin(
   if (game.counterexample(answer)?.property !== goal.id)
     throw problem(`has a win that the simulator does not confirm: ${answer.join(', ')}.`);
   return { graph, states, answer };
+}
+
+/** The moves of a shortest win. `graph`: from `findWin`, for this world. It stops at the first win, so it is quick. */
+export function shortestWin(world: ChallengeWorld, graph: ChallengeGraph, lab: GameLab): string[] {
+  const { protocol, opening = [] } = world;
+  const test = { ...modelCheckOf(world), bounds: DEFAULT_BOUNDS };
+  const { violated } = explore(test, compileProtocol(protocol), new GraphPlayer(graph), { opening });
+  return new Game(world, graph, lab).movesAlong(violated[0]?.steps ?? []);
 }

@@ -1,75 +1,130 @@
-/** Says what a move did, briefly enough for a phone. It leaves out timers, which have buttons of their own. */
-import type { Json } from '#contract';
-import { describeEffect, fateOf } from '../../../engine/trace/describe.ts';
-import type { HandlerEvent, TraceEffect, TraceEvent } from '../../../engine/trace/events.ts';
-import { isRecord, short, typeOf } from '../../../engine/trace/short.ts';
+/** Says what a move did, in the lab's own phrases, and briefly enough for a phone. The stage shows the rest. */
+import type { NodeId } from '#contract';
+import { phraseOf, requestLabel, timerLabel } from '../../../engine/trace/describe-stage.ts';
+import type { HandlerEvent, TraceEvent } from '../../../engine/trace/events.ts';
+import type { NodeState, StageDescription } from '../../../engine/trace/stage.ts';
+import { differs, valueWords } from '../../stage/words.ts';
 import type { MoveSummary } from './position.ts';
+import { sentence } from './sentence.ts';
 
-/** In characters. A challenge's values are small, and the player needs all of them. */
-export const TEXT_MAX = 2000;
-
-/** Undefined for an event that no move causes. `earlier`: the events of the run before this one. */
-export function summariseMove(event: TraceEvent, earlier: readonly TraceEvent[]): MoveSummary | undefined {
-  if (event.kind === 'crash') return { node: event.node, cause: `${event.node} crashes`, changes: [], effects: [] };
-  if (event.kind === 'lost' || event.kind === 'lost-request') {
-    const what = event.kind === 'lost' ? 'message' : 'request';
-    return { node: event.node, cause: `${event.node} is down, so the ${what} is lost`, changes: [], effects: [] };
-  }
-  if (event.kind !== 'handler') return undefined;
-  const reports = earlier.flatMap((it) =>
-    it.kind === 'handler' && it.node === event.node && it.status !== undefined ? [it.status] : [],
-  );
-  const changes = event.status === undefined ? [] : describeChanges(reports.at(-1) ?? null, event.status);
-  const outputs = event.effects.filter(({ kind }) => kind === 'output');
-  const inWords = (effects: readonly TraceEffect[]) => effects.map((it) => describeEffect(it, TEXT_MAX, true));
-  // The order is by interest. A crash never falls inside a handler, so the real order makes no difference.
-  const effects = [...inWords(outputs), ...describeSends(event), ...inWords(lastingWrites(event))];
-  const isSilent = changes.length === 0 && effects.length === 0;
-  return { node: event.node, cause: describeCause(event), changes, effects: isSilent ? ['sends nothing'] : effects };
+/** The node at which a move happens. */
+export interface NodeChange {
+  readonly before: NodeState;
+  readonly after: NodeState;
 }
 
-function describeCause({ node, cause }: HandlerEvent): string {
+type Cause = Pick<MoveSummary, 'kind' | 'cause' | 'label'>;
+
+const list = new Intl.ListFormat('en-GB');
+const quoted = (words: string) => `“${words}”`;
+const isEqual = (a: unknown, b: unknown) => JSON.stringify(a) === JSON.stringify(b);
+
+/** Throws an Error for an event that no move causes. */
+export function summariseMove(event: TraceEvent, change: NodeChange, stage: StageDescription): MoveSummary {
+  const { before, after } = change;
+  const cause = causeOf(event, after.id, stage);
+  const gainsAuthority = after.role.authority === 'holds' && before.role.authority !== 'holds';
+  const divergence = divergenceOf(change);
+  return {
+    ...cause,
+    node: after.id,
+    effects: effectsOf(event, change, divergence, stage),
+    ...(gainsAuthority && { label: after.role.word }),
+    gainsAuthority,
+    divergesFromDisk: divergence !== undefined,
+  };
+}
+
+function causeOf(event: TraceEvent, node: NodeId, stage: StageDescription): Cause {
+  switch (event.kind) {
+    case 'crash':
+      return { kind: 'crash', cause: `${node} crashes`, label: 'crashes' };
+    case 'lost':
+      return { kind: 'deliver', cause: `${node} is down, so the message is lost`, label: 'lost' };
+    case 'lost-request':
+      return { kind: 'request', cause: `${node} is down, so the request is lost`, label: 'lost' };
+    case 'handler':
+      return causeOfHandler(event, stage);
+    default:
+      throw new Error(`No move causes the event "${event.kind}".`);
+  }
+}
+
+function causeOfHandler({ node, cause }: HandlerEvent, stage: StageDescription): Cause {
   switch (cause.kind) {
     case 'start':
-      return `${node} restarts`;
-    case 'request':
-      return `${node} gets the request ${short(cause.request, TEXT_MAX)}`;
-    case 'deliver':
-      return `${node} receives ${messageName(cause.message)} from ${cause.from === node ? 'itself' : cause.from}`;
-    case 'timer':
-      return `${node}’s ${cause.name} timer fires`;
+      return { kind: 'restart', cause: `${node} restarts`, label: 'restarts' };
+    case 'request': {
+      const label = requestLabel(cause.request, stage);
+      return { kind: 'request', cause: `${node} gets the request ${quoted(label)}`, label };
+    }
+    case 'deliver': {
+      const label = phraseOf(cause.message, stage).words;
+      const sender = cause.from === node ? 'itself' : cause.from;
+      return { kind: 'deliver', cause: `${node} receives ${quoted(label)} from ${sender}`, label };
+    }
+    case 'timer': {
+      const label = timerLabel(cause.name, stage);
+      if (label === 'Time out') return { kind: 'fire', cause: `${node} times out`, label: 'times out' };
+      return { kind: 'fire', cause: `${node}’s ${cause.name} timer fires`, label };
+    }
     default:
       return cause satisfies never;
   }
 }
 
-/** A message's fields are on its button. */
-const messageName = (message: Json): string => typeOf(message) || 'a message';
+function effectsOf(event: TraceEvent, change: NodeChange, divergence: string | undefined, stage: StageDescription) {
+  if (event.kind === 'crash') {
+    const hasDisk = change.after.fields.length > 0;
+    return hasDisk ? 'Its memory is gone, but its disk stays.' : 'Its memory is gone.';
+  }
+  if (event.kind !== 'handler') return '';
+  if (event.nodeError !== undefined) return 'Its program fails.';
+  const actions = [...roleChange(change), ...outputsOf(event, change), ...sendsOf(event, stage)];
+  const acted = actions.length === 0 ? undefined : sentence(`It ${list.format(actions)}`);
+  const said = [acted, divergence].filter((it) => it !== undefined);
+  if (said.length > 0) return said.join(' ');
+  if (event.cause.kind === 'start') return 'It knows only what is on its disk.';
+  return changedFields(change) ?? 'It sends nothing.';
+}
 
-function describeSends({ node, effects }: HandlerEvent): string[] {
-  const receivers = new Map<string, string[]>();
+function roleChange({ before, after }: NodeChange): string[] {
+  return before.isUp && before.role.word !== after.role.word ? [`is now ${after.role.word}`] : [];
+}
+
+/** The lab may leave some outputs out. */
+function outputsOf({ effects }: HandlerEvent, { before, after }: NodeChange): string[] {
+  const last = after.outputs.at(-1);
+  if (last === undefined || isEqual(before.outputs, after.outputs)) return [];
+  return effects.some(({ kind }) => kind === 'output') ? [`reports ${quoted(last)}`] : [];
+}
+
+function sendsOf({ node, cause, effects }: HandlerEvent, stage: StageDescription): string[] {
+  const receivers = new Map<string, Set<NodeId>>();
   for (const effect of effects) {
     if (effect.kind !== 'send') continue;
-    const name = messageName(effect.message);
-    const receiver = effect.to === node ? 'itself' : effect.to;
-    receivers.set(name, [...(receivers.get(name) ?? []), receiver + fateOf(effect)]);
+    const { words } = phraseOf(effect.message, stage);
+    receivers.set(words, new Set(receivers.get(words)).add(effect.to === node ? 'itself' : effect.to));
   }
-  const list = new Intl.ListFormat('en-GB');
-  return [...receivers].map(([name, nodes]) => `sends ${name} to ${list.format(nodes)}`);
+  return [...receivers].map(([words, nodes]) => {
+    const isReply = cause.kind === 'deliver' && nodes.size === 1 && nodes.has(cause.from);
+    return isReply ? `replies ${quoted(words)}` : `sends ${quoted(words)} to ${list.format(nodes)}`;
+  });
 }
 
-/** A value that the same handler overwrites is left out. */
-function lastingWrites({ effects }: HandlerEvent): TraceEffect[] {
-  const writes = effects.filter(({ kind }) => kind === 'write' || kind === 'put');
-  const keys = writes.map((it) => (it.kind === 'write' && it.op.kind === 'set' && !it.lazy ? it.op.key : undefined));
-  return writes.filter((_, i) => keys[i] === undefined || keys.lastIndexOf(keys[i]) === i);
+/** About the first field whose value in memory has come to differ from that on the disk. */
+function divergenceOf({ before, after }: NodeChange): string | undefined {
+  const differed = before.fields.filter(differs).map(({ label }) => label);
+  const field = after.fields.find((it) => differs(it) && !differed.includes(it.label));
+  if (field === undefined) return undefined;
+  const { label, memory = '', disk = '' } = field;
+  return `Its disk says ${quoted(`${label}: ${valueWords(disk)}`)}, but its memory says ${quoted(valueWords(memory))}.`;
 }
 
-/** "term: 0 → 1", for each field of the status that has changed. */
-function describeChanges(before: Json, after: Json): string[] {
-  if (!isRecord(before) || !isRecord(after)) return describeChanges({ status: before }, { status: after });
-  const describeValue = (value: Json | undefined) => (value === undefined ? 'none' : short(value, TEXT_MAX));
-  return Object.keys({ ...after, ...before })
-    .filter((field) => describeValue(before[field]) !== describeValue(after[field]))
-    .map((field) => `${field}: ${describeValue(before[field])} → ${describeValue(after[field])}`);
+/** About the first field that has changed. */
+function changedFields({ before, after }: NodeChange): string | undefined {
+  const changed = after.fields.find((field) => !before.fields.some((it) => isEqual(it, field)));
+  return (
+    changed && sentence(`It now has ${quoted(`${changed.label}: ${valueWords(changed.memory ?? changed.disk ?? '')}`)}`)
+  );
 }

@@ -1,4 +1,4 @@
-/** The view of a challenge in Chromium, on a phone's screen. Its host is the playground's self-contained page. */
+/** The screen of a challenge in Chromium. `teacher/site/challenge-wins.browser.test.ts` wins every challenge on it. */
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -6,11 +6,12 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { accessibilityViolations } from '#dev/axe';
 import { launchChromium } from '#dev/chromium';
+import { isInView } from '#dev/in-view';
 import { loadManifest } from '../../../grading/loader/load-manifest.ts';
-import { readProgram } from '../../../grading/loader/read-program.ts';
 import { makeTempFolder } from '../../../grading/sandbox/process/temp-folder.ts';
 import { loadLab } from '../load-lab.ts';
-import { pageProgram, standalonePage } from '../page.ts';
+import { challengePage } from './page.ts';
+import { controlFor, play, settled } from './play.fixture.ts';
 
 const folder = makeTempFolder();
 let browser: Browser;
@@ -22,102 +23,115 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-const settled = (page: Page) => page.locator('.challenge-view[aria-busy=false]:not(:has(.ignores-taps))').waitFor();
-const buttonFor = (page: Page, move: string) => page.locator(`[data-move="${move}"]`);
-const score = (page: Page) => page.locator('.score-bar p').textContent();
+const LAPTOP = { width: 1366, height: 768 };
+const PHONE = { width: 390, height: 844 };
 
-/** Opens the lab's first challenge. `edit` changes the page's HTML. */
-async function visit(id: string, edit = (text: string) => text) {
-  const lab = await loadLab(loadManifest(id));
-  const [challenge] = lab.playground.menu.challenges;
-  const program = await pageProgram(lab, readProgram(id, { kind: 'solution' }));
+const lastMove = (page: Page) => page.locator('.last-move').innerText();
+const score = (page: Page) => page.locator('.score p').textContent();
+
+async function press(page: Page, name: string): Promise<void> {
+  await page.getByRole('button', { name, exact: true }).click();
+  await settled(page);
+}
+
+/** `edit` changes the page's HTML. */
+async function visit(labId: string, id: string, viewport = LAPTOP, edit = (text: string) => text) {
+  const lab = await loadLab(loadManifest(labId));
   const file = join(folder, `${id}.html`);
-  writeFileSync(file, edit(await standalonePage(lab, { program, start: `challenge=${challenge?.id}` })));
-  const page = await browser.newPage({ viewport: { width: 390, height: 740 }, offline: true, reducedMotion: 'reduce' });
+  writeFileSync(file, edit(await challengePage(lab, id)));
+  const page = await browser.newPage({ viewport, offline: true, reducedMotion: 'reduce' });
   const errors: string[] = [];
   page.on('pageerror', ({ message }) => errors.push(message));
   onTestFinished(async () => {
     await page.close();
     expect(errors).toEqual([]);
   });
-  await page.clock.install();
   await page.goto(pathToFileURL(file).href);
-  await settled(page);
-  return { page, challenge };
+  return { page, challenge: lab.playground.menu.challenges.find((it) => it.id === id) };
 }
 
-async function play(page: Page, ...moves: string[]): Promise<void> {
-  for (const move of moves) {
-    await buttonFor(page, move).click();
-    await settled(page);
-  }
-}
-
-test('a visitor elects two leaders, with a double tap, a refused move and a detour on the way', async () => {
-  const { page, challenge } = await visit('05-raft-election');
+test('a visitor elects two leaders, with a double click, a refused move and a look back on the way', async () => {
+  const { page } = await visit('05-raft-election', 'two-leaders');
+  const places = async () => Promise.all((await page.locator('.stage-card').all()).map((it) => it.boundingBox()));
   await play(page, 'fire s1 election');
-  await buttonFor(page, 'fire s1 election').press('Enter');
-  const lastMove = page.getByRole('status', { name: 'The last move' });
-  expect(await lastMove.innerText()).toContain('That goes beyond this challenge');
+  const placesAtFirst = await places();
+  await (await controlFor(page, 'fire s1 election')).press('Enter');
+  expect(await lastMove(page)).toContain('That goes beyond this challenge');
 
-  const request = buttonFor(page, 'deliver s1 s2 requestVote');
-  await request.hover();
-  const place = await request.boundingBox();
-  await page.clock.pauseAt(Date.now() + 60_000); // so that two taps are a double tap on any machine
-  for (let taps = 0; taps < 2; taps++) {
-    await page.mouse.down();
-    await page.mouse.up();
-    await page.locator('.challenge-view[aria-busy=false]').waitFor();
-  }
-  await page.clock.resume();
+  await (await controlFor(page, 'deliver s1 s2 requestVote')).press('Enter');
   await settled(page);
-  expect(await score(page)).toBe('Moves: 2 · fewest possible: 8');
-  expect((await buttonFor(page, 'deliver s2 s1 voteReply').boundingBox())?.y).toBe(place?.y);
-  expect(await request.isVisible(), 'it is under "Deliver again"').toBe(false);
-  expect(await lastMove.innerText()).toMatch(/s2 receives requestVote from s1.*votedFor: null → s1.*sends voteReply/s);
-
+  expect(await lastMove(page)).toBe('s2 receives “Vote for me?” from s1. It replies “Vote granted”.');
   await page.keyboard.press('Enter'); // the focus has moved on to the reply
   await settled(page);
-  expect(await lastMove.innerText()).toContain('role: candidate → leader');
-  await play(page, 'crash s3', 'restart s3');
-  await page.getByRole('button', { name: 'Undo' }).dblclick();
+  expect(await lastMove(page)).toContain('It is now leader');
+  await (await controlFor(page, 'crash s2')).dblclick();
   await settled(page);
-  expect(await score(page)).toContain('Moves: 3');
+  expect(await score(page)).toBe('4 moves. It can be done in 8.');
+  await play(page, 'restart s2');
+  expect(await lastMove(page)).toBe('s2 restarts. Its disk says “voted for: s1”, but its memory says “nobody”.');
+  expect(await places()).toEqual(placesAtFirst);
 
-  await page.getByRole('button', { name: 'Show a hint' }).click();
-  expect(await page.locator('.hint').allInnerTexts()).toEqual([expect.stringContaining('Hint 1 of')]);
-  for (const summary of await page.locator('.challenge-view summary').all()) await summary.click();
-  expect(await accessibilityViolations(page)).toEqual([]);
+  for (const key of ['ArrowLeft', 'ArrowLeft', 'ArrowLeft', 'ArrowRight']) await page.keyboard.press(key);
+  await settled(page);
+  expect(await lastMove(page)).toContain('It is now leader');
+  await play(page, 'crash s2'); // the same move as before
+  expect(await score(page)).toContain('5 moves.');
+  await page.locator('.handle b').hover({ force: true });
+  await page.mouse.down();
+  await page.locator('.move-column').nth(1).hover({ force: true });
+  await page.mouse.up();
+  await settled(page);
+  expect(await lastMove(page)).toContain('s1 times out');
+  await page.keyboard.press('End');
+  await play(page, 'fire s3 election', 'deliver s3 s1 requestVote');
+  await press(page, 'Undo');
+  expect(await score(page)).toContain('6 moves.');
 
-  await page.getByLabel('World or challenge').selectOption({ index: 0 });
-  await page.locator('.stage[aria-busy=false]').waitFor();
-  await page.getByLabel('World or challenge').selectOption('two-leaders');
-  await play(page, 'crash s2', 'restart s2', 'fire s3 election', 'deliver s3 s2 requestVote');
-  await page.locator('svg [data-message="deliver s2 s3 voteReply"]').click();
-  const victory = await page.locator('.victory:focus').innerText();
-  expect(victory).toMatch(/8 moves.*cannot be done in fewer.*s1 and s3 .*leader/s);
-  expect(victory).toContain(challenge?.fix);
-  expect(await page.locator('svg.cluster text', { hasText: 'leader' }).count()).toBe(2);
+  await press(page, 'Hint');
+  await press(page, 'Another hint');
+  expect(await page.locator('.hint:focus').innerText()).toContain('Hint 2 of 3');
+  await press(page, 'How to play');
+  await page.getByText('Everything that has happened').click();
   expect(await accessibilityViolations(page)).toEqual([]);
+  await page.keyboard.press('Escape');
+
+  await play(page, 'deliver s3 s2 requestVote', 'deliver s2 s3 voteReply');
+  expect(await page.locator('.narration').innerText()).toMatch(/Two leaders in one term.*At most one leader/s);
+  expect(await page.locator('.side-panel').innerText()).toContain('Broken in 8 moves, the fewest possible');
+  const blamed = await page.locator('.stage-envelope.is-blamed .stage-paper').allInnerTexts();
+  expect(blamed.map((it) => /sent in move \d/.exec(it)?.[0])).toEqual(['sent in move 2', 'sent in move 7']);
 });
 
-test('the tutorial leads to a win, and takes back a player who strays', async () => {
-  const { page, challenge } = await visit('00-warm-up');
+test('on a phone, the tutorial leads to a win, and takes back a player who strays', async () => {
+  const { page, challenge } = await visit('00-warm-up', 'report-twice', PHONE);
+  await page.locator('.sheet-strip').click();
+  expect(await page.locator('.side-panel').innerText()).toContain(challenge?.task);
+  expect(await accessibilityViolations(page)).toEqual([]);
+  await page.locator('.sheet-strip').click();
   for (const [i, { move }] of (challenge?.tutorial ?? []).entries()) {
     if (i === 1) {
-      await page.locator('[data-move][aria-disabled=false]:not(.suggested)').first().click();
-      await settled(page);
-      expect(await page.locator('.suggested').count()).toBe(0);
-      await page.getByRole('button', { name: 'Back to the tutorial' }).click();
+      await play(page, 'fire c1 q1');
+      expect(await page.locator('[data-move="deliver c1 s ask"]:visible').count(), 'two equal messages').toBe(2);
+      expect(await page.locator('.is-suggested').count()).toBe(0);
+      await press(page, 'Back to the tutorial');
     }
-    expect(await page.locator('.suggested').getAttribute('data-move')).toBe(move);
-    expect(await page.locator('.tutorial').innerText()).toMatch(new RegExp(`^${i + 1} of`));
+    expect(await page.locator('.is-suggested').getAttribute('data-move')).toBe(move);
+    expect(await page.locator('.advice').innerText()).toContain(`Step ${i + 1} of`);
     await play(page, move);
   }
-  expect(await page.locator('.victory').isVisible()).toBe(true);
+  expect(await page.locator('.stage-banner').isVisible()).toBe(true);
+});
+
+test('a phone shows each log at its server', async () => {
+  const { page } = await visit('06-raft-replication', 'lose-an-entry', PHONE);
+  await settled(page);
+  for (const server of ['s1', 's2', 's3']) {
+    const log = page.locator(`[data-node=${server}] .stage-disk`).getByText('log', { exact: true });
+    expect(await isInView(log), server).toBe(true);
+  }
 });
 
 test('a damaged state graph is reported', async () => {
-  const { page } = await visit('00-warm-up', (text) => text.replaceAll('"H4sI', '"AAAA'));
-  expect(await page.locator('.loading').innerText()).toContain('The challenge has stopped working');
+  const { page } = await visit('00-warm-up', 'report-twice', LAPTOP, (text) => text.replaceAll('"H4sI', '"AAAA'));
+  await page.getByText('The challenge did not load').waitFor();
 });

@@ -1,223 +1,268 @@
-/** A challenge to play. It flows in the page and stores nothing; its host adds the title. It needs `challenge.css`. */
-import { html, render, type TemplateResult } from 'lit-html';
+/** The screen of a challenge. It fills its element, which needs a height, and stores nothing. See `challenge.css`. */
+import { html, nothing, render, type TemplateResult } from 'lit-html';
 import { classMap } from 'lit-html/directives/class-map.js';
-import type { Size } from '../geometry.ts';
-import { board } from './board.browser.ts';
-import type { Controller } from './controller.browser.ts';
-import { CROSSING_MS, type Display, displayOf, type ShownText } from './display.ts';
-import { moveButtons, nextMoveButton } from './moves.browser.ts';
+import { banner } from '../../stage/banner.browser.ts';
+import type { Scene } from '../../stage/scene.ts';
+import { stage } from '../../stage/stage.browser.ts';
+import { advice, lastMove } from './caption.browser.ts';
+import type { Controller, ScreenState } from './controller.browser.ts';
+import {
+  endingOf,
+  motionBetween,
+  type PositionAfter,
+  type Replay,
+  type ShownText,
+  sceneOf,
+  tutorialStep,
+} from './display.ts';
+import { hintCard, type PanelParts, sheetStrip, sidePanel } from './panel.browser.ts';
 import type { MoveOption, Position } from './position.ts';
-import { introduction, reference, victory } from './texts.browser.ts';
+import { help, withCode } from './texts.browser.ts';
+import { timeline } from './timeline.browser.ts';
 
 export interface ChallengeOptions {
   readonly text: ShownText;
-  readonly positionAfter: (moves: string[]) => Promise<Position>;
+  readonly positionAfter: PositionAfter;
   /** The moves of a saved game. They are made as far as they are possible. */
   readonly moves?: readonly string[] | undefined;
-  /** Somebody else's winning moves. The view then steps through them, and allows no others. */
-  readonly solution?: readonly string[] | undefined;
-  /** Called with every position that is shown, including the first. */
+  /** Called whenever the player's own game has changed, and with its first position. */
   readonly onChange?: ((position: Position) => void) | undefined;
-  /** A winner sees this above the explanation. */
-  readonly afterWin?: ((position: Position) => TemplateResult) | undefined;
+  /** What the top bar has on the left, and after "How to play". */
+  readonly bar?: (() => { readonly start: TemplateResult; readonly links?: TemplateResult }) | undefined;
+  readonly panel?: ((state: ScreenState) => PanelParts) | undefined;
 }
 
-/** The second tap of a double tap would hit whichever button has taken the place of the first. In ms. */
-const DOUBLE_TAP_MS = 300;
-
-const prefersReducedMotion = () => matchMedia('(prefers-reduced-motion: reduce)').matches;
+/** How long a replay shows each move, in ms: long enough for an envelope to arrive and its reply to set out. */
+const REPLAY_MOVE_MS = 900;
 
 export class ChallengeView implements Controller {
   readonly text: ShownText;
-  readonly solution: readonly string[] | undefined;
-  notice = '';
+  refusal = '';
   hintsShown = 0;
-  showsPicture = false;
+  isSheetOpen = false;
   private readonly options: ChallengeOptions;
   private readonly root = document.createElement('div');
   /** Undefined until the first position has arrived. */
-  private display: Display | undefined;
-  /** The moves whose position has been asked for, but has not arrived yet. */
-  private awaited: readonly string[] | undefined;
-  private ignoresTaps = false;
-  private animationStart = Number.NEGATIVE_INFINITY;
-  private isFrameRequested = false;
-  /** The room for the drawing of the cluster. */
-  private size: Size | undefined;
-  private readonly resizes = new ResizeObserver(() => this.requestFrame());
+  private state: ScreenState | undefined;
+  /** What has been asked for, but has not arrived yet. `count`: how many moves the stage will show. */
+  private awaited: { readonly count: number; readonly own: readonly string[] } | undefined;
+  /** Counts the player's commands, so that a replay can tell that it has been interrupted. */
+  private commands = 0;
+  private hintsRead = 0;
+  /** How the stage got to what it shows. */
+  private motion: Scene['motion'];
 
   constructor(element: HTMLElement, options: ChallengeOptions) {
     this.options = options;
     this.text = options.text;
-    this.solution = options.solution;
     this.root.className = 'challenge-view';
-    this.root.addEventListener('keydown', (event) => {
-      if (event.repeat && event.key === 'Enter') event.preventDefault(); // a held key would make move after move
-    });
-    this.root.addEventListener('mousedown', (event) => {
-      if (this.ignoresTaps) event.preventDefault(); // a second tap must neither take the focus nor select text
-    });
+    this.root.addEventListener('click', ignoreSecondClick, { capture: true });
+    document.addEventListener('keydown', (event) => this.onKey(event));
     element.append(this.root);
-    this.resizes.observe(this.root);
-    void this.goTo(options.moves ?? []);
+    void this.playTo(options.moves ?? []);
   }
 
-  choose(option: MoveOption, event: MouseEvent): void {
-    if (this.awaited !== undefined) return; // the option belongs to the previous position
-    if (this.solution !== undefined && option.move !== this.solution[this.moves.length]) return;
-    if (option.refusal !== undefined) {
-      this.say(this.moves.length === 0 ? option.refusal : `${option.refusal} You can also undo earlier moves.`);
-      return;
+  /** Shows another run, and leaves the player's game as it is. Resolves when it has played, or is interrupted. */
+  async watch(replay: Replay): Promise<void> {
+    const { state } = this;
+    if (state === undefined) return;
+    const command = ++this.commands;
+    this.isSheetOpen = false;
+    await this.load(0, state.own.moves, async () => {
+      const [last, first] = await Promise.all([replay.positionAfter(replay.moves), replay.positionAfter([])]);
+      const shown = last.moves.length === 0 ? last : first;
+      return { own: state.own, replay, last, shown, ending: endingOf(last, replay) };
+    });
+    while (replay.plays && this.state?.replay === replay && this.state.shown !== this.state.last) {
+      await new Promise((resolve) => setTimeout(resolve, REPLAY_MOVE_MS));
+      if (command !== this.commands) return;
+      await this.show(this.state.shown.moves.length + 1);
     }
-    const isByKeyboard = event.detail === 0;
-    if (!isByKeyboard) this.ignoreSecondTap();
-    void this.goTo([...this.moves, option.move], option);
+  }
+
+  stopWatching(): void {
+    const own = this.state?.own;
+    if (own === undefined) return;
+    this.commands++;
+    void this.load(own.moves.length, own.moves, async () => this.atEndOf(own));
+  }
+
+  lookAt(count: number): void {
+    this.commands++;
+    void this.show(count);
   }
 
   undo(): void {
-    this.rewindTo(Math.max(0, this.moves.length - 1));
+    if (this.state?.replay !== undefined) this.stopWatching();
+    else this.rewindTo(this.ownMoves.length - 1);
   }
 
   rewindTo(count: number): void {
-    if (count < this.moves.length) void this.goTo(this.moves.slice(0, count));
-  }
-
-  focusNode(node: string): void {
-    const row = this.find(`.node-moves[data-node="${CSS.escape(node)}"]`);
-    row?.focus({ preventScroll: true });
-    reveal(row);
+    void this.playTo(this.ownMoves.slice(0, Math.max(0, count)));
   }
 
   showHint(): void {
-    this.hintsShown++;
+    this.hintsShown = this.hintsShown === 0 ? Math.max(1, this.hintsRead) : this.hintsShown + 1;
+    this.hintsRead = this.hintsShown;
     this.update();
-    const hint = this.find('.hint:last-of-type');
-    hint?.focus({ preventScroll: true });
-    reveal(hint);
+    this.find('.hint:last-of-type')?.focus();
   }
 
-  togglePicture(): void {
-    this.showsPicture = !this.showsPicture;
+  hideHints(): void {
+    this.hintsShown = 0;
     this.update();
   }
 
-  /** Draws the view again. A host calls this if the result of its `afterWin` has changed. */
+  toggleSheet(): void {
+    this.isSheetOpen = !this.isSheetOpen;
+    this.update();
+  }
+
+  /** Draws the screen again. A host calls this if the result of its `bar` or `panel` has changed. */
   update(): void {
+    const hadFocus = this.root.contains(document.activeElement);
     this.root.ariaBusy = String(this.awaited !== undefined);
     render(this.content(), this.root);
+    // The stage looks after its own buttons, but one in the panel may have gone.
+    if (hadFocus && !this.root.contains(document.activeElement))
+      this.find('.stage-view')?.focus({ preventScroll: true });
   }
 
-  private get moves(): readonly string[] {
-    return this.awaited ?? this.display?.position.moves ?? [];
+  private get ownMoves(): readonly string[] {
+    return this.awaited?.own ?? this.state?.own.moves ?? [];
   }
 
-  private async goTo(moves: readonly string[], made?: MoveOption): Promise<void> {
-    this.awaited = moves;
-    this.update();
-    const result = await this.options.positionAfter([...moves]).catch((error: Error) => error.message);
-    if (this.awaited !== moves) return; // the player has asked for another position since
-    this.awaited = undefined;
-    if (typeof result === 'string') {
-      this.say(`The challenge has stopped working. Try reloading the page. The error was: ${result}`);
-      return;
-    }
-    this.options.onChange?.(result);
-    this.show(result, made);
-  }
-
-  private show(position: Position, made: MoveOption | undefined): void {
-    const focused = this.find(':focus');
-    const list = focused?.closest('.move-list');
-    const place = focused && list ? [...list.children].indexOf(focused) : 0;
-    this.keepHeights(position.moves.length > 0);
-    this.display = displayOf(position, this.display, made);
-    this.animationStart = made && !prefersReducedMotion() ? performance.now() : Number.NEGATIVE_INFINITY;
-    const { moves, refusal } = position;
-    this.say(refusal === undefined ? '' : `Move ${moves.length + 1} could not be made. ${refusal}`);
-    this.requestFrame();
-
-    if (focused?.isConnected === false) this.focusNear(list, place);
-    if (made === undefined) return;
-    if (position.violation !== undefined) this.revealVictory();
-    else if (moves.length === 1) this.revealGame();
-    else reveal(this.find('.suggested'));
-  }
-
-  /** The player has read the task, and now needs its room for the buttons. */
-  private revealGame(): void {
-    const game = this.find('.game');
-    if (game !== null && game.getBoundingClientRect().bottom > innerHeight) reveal(game, 'start');
-  }
-
-  /** The board no longer sticks, so that the explanation can fill the screen. But the winner should see it first. */
-  private revealVictory(): void {
-    this.find('.objective')?.scrollIntoView({ block: 'nearest', behavior: 'instant' });
-    this.find('.victory')?.focus({ preventScroll: true });
-    reveal(this.find('.after-win'));
-  }
-
-  /** The focused button has gone, so the focus moves to the one that has taken its place. */
-  private focusNear(list: Element | null | undefined, place: number): void {
-    const buttons = list?.isConnected ? [...list.querySelectorAll('button')] : [];
-    const next = buttons[place] ?? buttons.at(-1) ?? this.find('.choices');
-    next?.focus({ preventScroll: true });
-  }
-
-  /** If a node's row shrank, the buttons below it would move. If all the choices did, the page might scroll. */
-  private keepHeights(isKept: boolean): void {
-    for (const list of this.root.querySelectorAll<HTMLElement>('.node-moves, .choices'))
-      list.style.minHeight = isKept ? `${list.getBoundingClientRect().height}px` : '';
-  }
-
-  private ignoreSecondTap(): void {
-    this.ignoresTaps = true;
-    setTimeout(() => {
-      this.ignoresTaps = false;
+  private choose({ move, refusal }: MoveOption): void {
+    const { state } = this;
+    if (state === undefined || this.awaited !== undefined) return; // the option belongs to the previous position
+    const { moves } = state.shown;
+    if (refusal !== undefined) {
+      this.refusal = refusal;
       this.update();
-    }, DOUBLE_TAP_MS);
+    } else if (move === state.own.moves[moves.length]) this.lookAt(moves.length + 1);
+    else void this.playTo([...moves, move]);
   }
 
-  private say(notice: string): void {
-    this.notice = notice;
-    this.update();
-    this.find('.last-move')?.scrollTo(0, 0);
+  private async playTo(moves: readonly string[]): Promise<void> {
+    this.commands++;
+    const state = await this.load(moves.length, moves, async () =>
+      this.atEndOf(await this.options.positionAfter(moves)),
+    );
+    if (state === undefined) return;
+    if (state.own.violation !== undefined) this.hideHints();
+    this.options.onChange?.(state.own);
   }
 
-  private requestFrame(): void {
-    if (this.isFrameRequested) return;
-    this.isFrameRequested = true;
-    requestAnimationFrame(() => {
-      this.isFrameRequested = false;
-      if (performance.now() - this.animationStart < CROSSING_MS) this.requestFrame();
-      this.measure();
-      this.update();
+  private atEndOf(own: Position): ScreenState {
+    return { own, replay: undefined, last: own, shown: own, ending: endingOf(own, this.text) };
+  }
+
+  private async show(wanted: number): Promise<void> {
+    const { state } = this;
+    // Looking back must not cancel a move that is on its way.
+    if (state === undefined || this.ownMoves !== state.own.moves) return;
+    const { last, replay = this.options } = state;
+    const count = Math.max(0, Math.min(wanted, last.moves.length));
+    await this.load(count, state.own.moves, async () => {
+      const shown = count === last.moves.length ? last : await replay.positionAfter(last.moves.slice(0, count));
+      return { ...state, shown };
     });
   }
 
-  private measure(): void {
-    const box = this.find('.cluster-box')?.getBoundingClientRect();
-    if (box === undefined || box.width === 0) return;
-    if (box.width !== this.size?.width) this.keepHeights(false); // the buttons now wrap differently
-    this.size = box;
-    this.root.style.setProperty('--board-height', `${this.find('.board')?.offsetHeight}px`);
+  /** Returns undefined if it fails, or if the player has asked for something else in the meantime. */
+  private async load(count: number, own: readonly string[], compute: () => Promise<ScreenState>) {
+    const awaited = { count, own };
+    this.awaited = awaited;
+    this.root.ariaBusy = 'true';
+    if (this.state === undefined) this.update();
+    const result = await compute().catch((error: Error) => error.message);
+    if (this.awaited !== awaited) return undefined;
+    this.awaited = undefined;
+    if (typeof result === 'string') {
+      this.commands++;
+      this.refusal = `The challenge has stopped working. Try reloading the page. The error was: ${result}`;
+      this.update();
+      return undefined;
+    }
+    const { moves, refusal } = result.own;
+    const isNews = refusal !== undefined && result.own !== this.state?.own;
+    this.refusal = isNews ? `Move ${moves.length + 1} could not be made. ${refusal}` : '';
+    const isSameRun = result.replay === this.state?.replay;
+    this.motion = this.state && isSameRun ? motionBetween(this.state.shown, result.shown) : undefined;
+    this.state = result;
+    this.update();
+    this.revealCurrentMove();
+    return result;
+  }
+
+  private onKey(event: KeyboardEvent): void {
+    const { target, key } = event;
+    if (!(target instanceof HTMLElement) || event.defaultPrevented || this.state === undefined) return;
+    const isOnlyView = document.querySelectorAll('.challenge-view').length === 1;
+    if (!this.root.contains(target) && !(target === document.body && isOnlyView)) return;
+    if (target.closest('input, textarea, dialog') !== null || target.isContentEditable) return;
+    if (key === 'Escape') {
+      this.isSheetOpen = false;
+      this.hideHints();
+    }
+    const step = { ArrowLeft: -1, ArrowRight: 1 }[key];
+    if (step === undefined || event.altKey || event.metaKey || event.ctrlKey || event.shiftKey) return;
+    event.preventDefault();
+    this.lookAt((this.awaited?.count ?? this.state.shown.moves.length) + step);
+  }
+
+  /** A long game's timeline scrolls sideways. */
+  private revealCurrentMove(): void {
+    const [window, column] = [this.find('.track-window'), this.find('.move-column.is-now')];
+    if (window === null || column === null) return;
+    const earliest = column.offsetLeft + 2 * column.offsetWidth - window.clientWidth;
+    window.scrollLeft = Math.min(Math.max(window.scrollLeft, earliest), column.offsetLeft - column.offsetWidth);
   }
 
   private content(): TemplateResult {
-    const { display, text } = this;
-    const loading = html`<p class="loading" role="status">${this.notice || 'Loading the challenge …'}</p>`;
-    return html`${introduction(text, display?.position)}${display === undefined ? loading : this.game(display)}`;
+    const { state, text } = this;
+    if (state === undefined)
+      return html`<p class="loading" role="status">${this.refusal || 'Loading the challenge …'}</p>`;
+    const ending = state.shown === state.last ? state.ending : undefined;
+    const bar = this.options.bar?.();
+    const parts = this.options.panel?.(state) ?? {};
+    const openHelp = () => this.root.querySelector<HTMLDialogElement>('dialog.help')?.showModal();
+    const links = html`<button type="button" class="as-link" @click=${openHelp}>How to play</button>${bar?.links}`;
+    const startOver = () => {
+      this.isSheetOpen = false;
+      this.rewindTo(0);
+    };
+    const sheetLinks = html`<button type="button" class="as-link" @click=${startOver}>Start over</button>${links}`;
+    const classes = {
+      'challenge-screen': true,
+      'has-open-sheet': this.isSheetOpen,
+      'is-violated': ending?.outcome === 'violated',
+      'is-held': ending?.outcome === 'held',
+    };
+    return html`<div class=${classMap(classes)}>
+      <div class="top-bar">
+        ${bar?.start}
+        <p class="phone-goal"><b>${text.title}</b> ${withCode(text.objective)}</p>
+        <div class="bar-links">${links}</div>
+      </div>
+      ${sheetStrip(this, state, parts)} ${sidePanel(this, state, parts, sheetLinks)} ${hintCard(this)}
+      <div class="narration" role="status">${lastMove(this, state)}${ending ? banner(ending) : nothing}</div>
+      <div class="advice-line" aria-live="polite">${advice(this, state)}</div>
+      <div class="arena">
+        ${stage({ ...sceneOf(state.shown, this.controlsOf(state), ending), motion: this.motion }, { showsAllFields: true })}
+      </div>
+      ${timeline(this, state)}
+      <dialog class="help" aria-label="How to play">
+        ${help(state.shown)}<form method="dialog"><button class="pill primary">Close</button></form>
+      </dialog>
+    </div>`;
   }
 
-  private game(display: Display): TemplateResult {
-    const { position } = display;
-    const isWon = position.violation !== undefined;
-    const buttons = this.solution === undefined ? moveButtons : nextMoveButton;
-    const elapsed = Math.min(CROSSING_MS, performance.now() - this.animationStart);
-    return html`<div class=${classMap({ game: true, 'is-won': isWon, 'ignores-taps': this.ignoresTaps })}>
-        ${board(this, display, elapsed, this.size)}
-        ${isWon ? victory(this, position, this.options.afterWin?.(position)) : buttons(this, display)}
-      </div>
-      ${reference(position)}`;
+  private controlsOf({ replay, shown }: ScreenState) {
+    if (replay !== undefined) return undefined;
+    const step = tutorialStep(this.text, shown.moves);
+    const suggested = step === undefined ? undefined : this.text.tutorial?.[step]?.move;
+    return { choose: (option: MoveOption) => this.choose(option), suggested };
   }
 
   private find(selector: string): HTMLElement | null {
@@ -225,7 +270,8 @@ export class ChallengeView implements Controller {
   }
 }
 
-/** By default, it scrolls only if the element is out of view. */
-function reveal(element: Element | null, block: ScrollLogicalPosition = 'nearest'): void {
-  element?.scrollIntoView({ block, behavior: prefersReducedMotion() ? 'instant' : 'smooth' });
+/** The second click of a double click would hit whichever move has taken the place of the first. */
+function ignoreSecondClick(event: MouseEvent): void {
+  if (event.detail > 1 && event.target instanceof Element && event.target.closest('[data-move]') !== null)
+    event.stopPropagation();
 }

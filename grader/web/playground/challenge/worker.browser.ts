@@ -1,5 +1,5 @@
 /**
- * The worker's side of `positionsFrom`. A page that has nothing but challenges bundles only this, and does without the
+ * The worker's side of `positionsFrom`. It does without the
  * sandbox and the tracer, which would double its size.
  */
 

@@ -1,6 +1,6 @@
 /** The script of a page that has only the playground. */
 import { Panes, pageData } from '../../page/panes.browser.ts';
-import { graphBlob, type PlaygroundPageData } from '../page-data.ts';
+import type { PlaygroundPageData } from '../page-data.ts';
 import { PlaygroundView } from './playground.browser.ts';
 
 const data = pageData<PlaygroundPageData>();
@@ -10,7 +10,6 @@ const view = new PlaygroundView(panes.element('playground'), {
   lab: data.lab,
   menu: data.menu,
   code: async () => data.workerCode,
-  graphOf: async (challenge) => graphBlob(data, challenge),
   hasFiles: true,
 });
 

@@ -17,8 +17,8 @@ export interface PlaygroundOptions {
   readonly menu: Menu;
   /** The result of `workerCode`. It is asked for when the first run starts. */
   readonly code: () => Promise<string>;
-  /** The result of `graphFile`. */
-  readonly graphOf: (challenge: string) => Promise<Blob>;
+  /** The address of a challenge's own page. A self-contained page has none. */
+  readonly challengeUrl?: ((challenge: string) => string) | undefined;
   /** Whether the user has the course on disk. If not, no advice mentions commands or files. */
   readonly hasFiles: boolean;
   /** Shares the run together with the program. It takes the place of saving the run alone. */
@@ -128,12 +128,12 @@ export class Player {
     );
   }
 
-  /** While a challenge is chosen, its own view takes the place of the run. */
+  /** While a challenge is chosen, its card takes the place of the run. */
   get challenge() {
     return this.options.menu.challenges.find(({ id }) => id === this.chosen);
   }
 
-  /** Starts an item of the menu afresh. A challenge continues where it was. */
+  /** Starts an item of the menu afresh. */
   start(item: string, seed = 1): void {
     if (item !== this.chosen) this.hasRandomFaults = false;
     this.chosen = item;

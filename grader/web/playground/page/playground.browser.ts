@@ -3,7 +3,7 @@ import { html, render } from 'lit-html';
 import type { PlayedRun, RunPosition } from '../frame.ts';
 import type { PageProgram } from '../inputs.ts';
 import { toolbar } from './bars.browser.ts';
-import { ChallengeBoxes } from './challenges.browser.ts';
+import { challengeCard } from './challenges.browser.ts';
 import { playgroundContent } from './content.browser.ts';
 import { Player, type PlaygroundOptions } from './player.browser.ts';
 import { listenForShortcuts } from './shortcuts.browser.ts';
@@ -12,7 +12,6 @@ export type { PlaygroundOptions };
 
 interface Start {
   readonly part?: string | undefined;
-  readonly challenge?: string | undefined;
   /** Runs a world for one of these parts under random faults: "ABC". */
   readonly faults?: string | undefined;
 }
@@ -20,7 +19,6 @@ interface Start {
 export class PlaygroundView {
   private readonly root = document.createElement('div');
   private readonly player: Player;
-  private readonly challenges: ChallengeBoxes;
   private isVisible = true;
   private isFrameRequested = false;
   /** When the last animation frame was drawn. Undefined if the clock was not running then. */
@@ -29,7 +27,6 @@ export class PlaygroundView {
   /** Runs nothing yet. The playground is as high as `element`, which therefore needs a height. */
   constructor(element: HTMLElement, options: PlaygroundOptions) {
     this.player = new Player(options, () => this.requestFrame());
-    this.challenges = new ChallengeBoxes(options);
     this.root.className = 'playground';
     this.root.tabIndex = -1; // a click anywhere in it gives it the shortcuts
     element.append(this.root);
@@ -41,12 +38,12 @@ export class PlaygroundView {
     this.player.setProgram(program);
   }
 
-  /** Opens a challenge, or the first world for a part. A world waits for `setProgram`. */
-  start({ part, challenge, faults }: Start = {}): void {
+  /** Opens the first world for a part. It waits for `setProgram`. */
+  start({ part, faults }: Start = {}): void {
     if (faults !== undefined) return this.startWithFaults(faults);
-    const { worlds, challenges } = this.player.options.menu;
+    const { worlds } = this.player.options.menu;
     const world = worlds.find(({ parts }) => parts.includes(part ?? '')) ?? worlds[0];
-    this.player.start(challenges.find(({ id }) => id === challenge)?.id ?? world?.test ?? '');
+    this.player.start(world?.test ?? '');
   }
 
   /** The later a world comes, the more of the lab it uses. */
@@ -91,7 +88,7 @@ export class PlaygroundView {
   private update(): void {
     const { player } = this;
     if (player.chosen === undefined) return;
-    const content = player.challenge ? this.challenges.of(player.challenge) : playgroundContent(player);
+    const content = player.challenge ? challengeCard(player.challenge, player.options) : playgroundContent(player);
     render(html`${toolbar(player)}${content}`, this.root);
   }
 }

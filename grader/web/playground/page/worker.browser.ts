@@ -3,10 +3,9 @@
 import { encodeTranscript } from '../../../engine/trace/transcript.ts';
 import { errorMessage } from '../../../grading/course/errors.ts';
 import { loadSealed, sealRealm } from '../../../grading/sandbox/guest/load-sealed.ts';
-import { serveChallenges } from '../challenge/worker.browser.ts';
 import type { SavedRun } from '../frame.ts';
 import { type LabDefinitions, PlaygroundLab } from '../lab.ts';
-import { type Command, type FrameRequest, type PositionRequest, type Reply, WORKING_EVERY_MS } from '../page-data.ts';
+import { type Command, type FrameRequest, type Reply, WORKING_EVERY_MS } from '../page-data.ts';
 import type { Session } from '../session.ts';
 
 let session: Session; // the page sends `open` first
@@ -24,10 +23,8 @@ function onProgress(): void {
 export function serveLab(definitions: LabDefinitions): void {
   sealRealm(); // now, because the page's watchdog does not run yet
   const lab = new PlaygroundLab(definitions, loadSealed);
-  addEventListener('message', ({ data }: MessageEvent<FrameRequest | PositionRequest>) => {
-    if ('command' in data) sendFrame(lab, data);
-  });
-  serveChallenges(definitions); // this also tells the page that the script has loaded
+  addEventListener('message', ({ data }: MessageEvent<FrameRequest>) => sendFrame(lab, data));
+  postMessage({ kind: 'working' }); // the script has loaded
 }
 
 function sendFrame(lab: PlaygroundLab, { command, filter }: FrameRequest): void {

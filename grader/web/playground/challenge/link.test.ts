@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { fragmentOf, movesInFragment } from './challenge-link.ts';
+import { fragmentOf, movesInFragment } from './link.ts';
 
 const moves = fc.array(fc.string({ unit: fc.constantFrom(...'as1 +/%&=#?"é票'), minLength: 1 }));
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { ChallengeProgress } from './challenge-progress.ts';
+import { ChallengeProgress } from './progress.ts';
 
 const empty = { moves: [], best: undefined };
 
