@@ -1,10 +1,10 @@
-import { type NodeId, property, Violation } from '#course';
+import { type FactTest, type NodeId, property, Violation } from '#course';
 import type { ChapterChallenge } from '#figure';
-import { AcknowledgingReplica, Caller, type Done, WriteAllServer } from './registers.ts';
 import { stage } from './stage.ts';
+import type { Done } from './registers.ts';
 
-/** A replica answers a read at once, so a read that is answered later also began later. */
-const neverGoesBack = property<{ sawWrite: NodeId | null }>({
+/** `late`: the replicas whose read began after `sawWrite` had returned the new value. */
+const neverGoesBack = property<{ sawWrite: NodeId | null; late: NodeId[] }>({
   kind: 'always',
   id: 'never-goes-back',
   class: 'safety',
@@ -14,18 +14,23 @@ const neverGoesBack = property<{ sawWrite: NodeId | null }>({
   lecture: 'consistency-models',
   goal: 'a read returns the new value',
   exercised: ({ sawWrite }) => sawWrite !== null,
-  initial: () => ({ sawWrite: null }),
+  initial: () => ({ sawWrite: null, late: [] }),
   on: {
-    output({ sawWrite }, { node, value, ref }) {
+    request: ({ sawWrite, late }, { node }) => ({ sawWrite, late: sawWrite === null ? late : [...late, node] }),
+    output({ sawWrite, late }, { node, value, ref }) {
       const done = value as Done; // these nodes output nothing else
-      if (node !== 'c' && done.value === 7) return { sawWrite: node };
-      if (sawWrite === null || done.value !== 0) return { sawWrite };
+      if (node !== 'c' && done.value === 7) return { sawWrite: node, late };
+      if (!late.includes(node) || done.value !== 0) return { sawWrite, late };
       return new Violation(
         { facts: [ref] },
         `Replica ${sawWrite} returned x = 7, and then replica ${node} returned x = 0.`,
       );
     },
   },
+});
+
+const returns = (replica: NodeId, x: number): FactTest => ({
+  output: ({ node, value }) => node === replica && (value as Done).value === x, // as above
 });
 
 export const challenges: ChapterChallenge[] = [
@@ -50,7 +55,16 @@ export const challenges: ChapterChallenge[] = [
     fix:
       'Send all reads to one copy, or let a replica delay its reads until it knows that every replica has its latest ' +
       'value.',
-    roles: { client: Caller, server: WriteAllServer, replica: AcknowledgingReplica },
+    repair: {
+      runsOn: 'a and b',
+      question: 'Each replica answered from its own copy, and the two copies differed. Who could answer instead?',
+      reference: 'this.askServer(read);',
+      stillWorks: [
+        { what: 'reads at a and b can return the old value', facts: [returns('a', 0), returns('b', 0)] },
+        { what: 'reads at a and b can return the new value', facts: [returns('a', 7), returns('b', 7)] },
+      ],
+    },
+    roles: { client: 'Client', server: 'Server', replica: 'Replica' },
     nodes: [
       { id: 'c', role: 'client' },
       { id: 's', role: 'server' },

@@ -74,35 +74,6 @@ export class LocalReplica extends Copy {
   }
 }
 
-/** Replies to a write of the client `c` once the replicas `a` and `b` have both applied it. */
-export class WriteAllServer extends Node<Message, never, never> {
-  status: { waitingFor: NodeId[] } = { waitingFor: [] };
-
-  override onMessage(from: NodeId, message: Message) {
-    if (message.type === 'write') {
-      this.status.waitingFor = ['a', 'b'];
-      for (const replica of this.status.waitingFor) this.send(replica, { ...message, type: 'update' });
-      return;
-    }
-    this.status.waitingFor = this.status.waitingFor.filter((replica) => replica !== from);
-    if (this.status.waitingFor.length === 0) this.send('c', message);
-  }
-}
-
-/** Serves only reads, from its own copy, and acknowledges each update. */
-export class AcknowledgingReplica extends Copy {
-  override status: Copy['status'] = { x: 0 };
-
-  override onRequest(request: Request) {
-    this.output(this.done(request));
-  }
-  override onMessage(from: NodeId, message: Message) {
-    if (message.type !== 'update') return;
-    this.status[message.key] = message.value;
-    this.send(from, this.done(message));
-  }
-}
-
 // The nodes above receive only `Request`s and output only `Done`s, so the casts are safe.
 const history = {
   class: 'safety' as const,

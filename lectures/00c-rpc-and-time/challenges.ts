@@ -1,6 +1,11 @@
+import type { FactTest } from '#course';
 import type { ChapterChallenge } from '#figure';
-import { atMostOnce, ResendingClient, Server } from './rpc.ts';
 import { stage } from './stage.ts';
+import { atMostOnce } from './at-most-once.ts';
+
+const reports = (outcome: string): FactTest => ({
+  output: ({ value }) => (value as { type: string }).type === outcome, // every output has a type
+});
 
 export const challenges: ChapterChallenge[] = [
   {
@@ -26,7 +31,17 @@ export const challenges: ChapterChallenge[] = [
     fix:
       'The client must report that the outcome is unknown. A retry is safe only if the server stores the id of each ' +
       'call atomically with its effect.',
-    roles: { client: ResendingClient, server: Server },
+    repair: {
+      runsOn: 'the client',
+      question:
+        'After a refusal, the client cannot know whether it has paid. What should it do, instead of calling again?',
+      reference: "this.report('unknown');",
+      stillWorks: [
+        { what: 'a payment can succeed', facts: [reports('succeeded')] },
+        { what: 'the user is told when the outcome is unknown', facts: [{ crash: () => true }, reports('unknown')] },
+      ],
+    },
+    roles: { client: 'ResendingClient', server: 'Server' },
     nodes: [
       { id: 'c', role: 'client' },
       { id: 's', role: 'server' },

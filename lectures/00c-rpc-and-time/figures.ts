@@ -1,11 +1,12 @@
 import type { RequestPlan } from '#course';
 import { figure, filters } from '#figure';
+import { atMostOnce } from './at-most-once.ts';
 import { HastyServer, realTimeOrder, WaitingServer, Writer } from './commit-wait.ts';
 import { Monitor, Sender } from './detector.ts';
 import { agreement, General } from './generals.ts';
 import { Grantor, Holder, LateHolder, oneHolder } from './lease.ts';
 import { TimeClient, TimeServer } from './ntp.ts';
-import { atMostOnce, Client, ForgetfulServer, Server } from './rpc.ts';
+import { Client, ForgetfulServer, Server } from './rpc.ts';
 
 const request = (at: number, node: string, type: string): RequestPlan => ({ at, node, request: { type } });
 const typeOnly = ({ type }: { type: string }) => type;

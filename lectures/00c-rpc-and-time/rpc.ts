@@ -1,12 +1,11 @@
-/** At-most-once RPC between a client and the server `s`, and two ways to get it wrong. */
-import { property, type Ref, Violation } from '#course';
+/** At-most-once RPC between a client and the server `s`, and a way to get it wrong. */
 import { Node, type NodeId } from '#figure';
 
 type Call = { readonly type: 'call'; readonly seq: number; readonly incarnation: number };
 type Refused = { readonly type: 'refused'; readonly seq: number; readonly incarnation: number };
 type Message = Call | Refused | { readonly type: 'result'; readonly seq: number };
 type Outcome = { readonly type: 'succeeded' | 'unknown' };
-type Executed = { readonly type: 'executed'; readonly seq: number };
+export type Executed = { readonly type: 'executed'; readonly seq: number };
 
 const RETRY_MS = 30;
 
@@ -38,17 +37,10 @@ export class Client extends Node<Message, { type: 'pay' }, Outcome> {
     this.send('s', { type: 'call', seq: this.seq, incarnation: this.status.incarnation });
     this.setTimer('retry', RETRY_MS);
   }
-  private finish(outcome: Outcome) {
+  protected finish(outcome: Outcome) {
     this.status.waiting = false;
     this.cancelTimer('retry');
     this.output(outcome);
-  }
-}
-
-/** Incorrect: it takes a refusal to mean that the call was never executed. */
-export class ResendingClient extends Client {
-  protected override handleRefusal() {
-    this.sendCall();
   }
 }
 
@@ -81,24 +73,3 @@ export class ForgetfulServer extends Server {
     this.status.incarnation = 1;
   }
 }
-
-export const atMostOnce = property<{ [seq: number]: Ref }>({
-  kind: 'always',
-  id: 'at-most-once',
-  rule: 'No call is executed twice.',
-  class: 'safety',
-  source: 'Birrell & Nelson 1984',
-  cause: 'Two incarnations of the server accepted the same call.',
-  goal: 'a call is executed',
-  exercised: (executions) => Object.keys(executions).length > 0,
-  watches: (node) => node === 's',
-  initial: () => ({}),
-  on: {
-    output(executions, { value, ref }) {
-      const { seq } = value as Executed; // the server has no other output
-      const first = executions[seq];
-      if (first !== undefined) return new Violation({ facts: [first, ref] }, `Call ${seq} was executed twice.`);
-      return { ...executions, [seq]: ref };
-    },
-  },
-});

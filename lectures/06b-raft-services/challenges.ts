@@ -1,7 +1,11 @@
+import type { FactTest } from '#course';
 import type { ChapterChallenge } from '#figure';
 import { noStaleRead } from './safety.ts';
-import { Server } from './server.ts';
 import { stage } from './stage.ts';
+
+const answers = (client: string): FactTest => ({
+  output: ({ value }) => (value as { client?: string }).client === client, // every output is an object
+});
 
 export const challenges: ChapterChallenge[] = [
   {
@@ -27,7 +31,13 @@ export const challenges: ChapterChallenge[] = [
     fix:
       'The leader numbers its rounds of heartbeats, and replies carry that number. Only a round that began after a ' +
       'read arrived can confirm that read.',
-    roles: { server: Server },
+    repair: {
+      runsOn: 'the leader',
+      question: 'A reply from round 1 confirmed a read that arrived in round 2. Which reads can a reply vouch for?',
+      reference: 'if (round >= read.round)\n  this.answer(read);',
+      stillWorks: [{ what: 's1 can answer both reads', facts: [answers('ann'), answers('cy')] }],
+    },
+    roles: { server: 'Server' },
     nodes: ['s1', 's2', 's3'].map((id) => ({ id, role: 'server' })),
     network: 'multiset',
     stage,

@@ -1,5 +1,5 @@
 import { property, type Ref, Violation } from '#course';
-import type { Output, Request } from './server.ts';
+import type { Output, Request } from './flawed/late-confirmation.ts';
 
 interface History {
   /** Where the write was acknowledged. */

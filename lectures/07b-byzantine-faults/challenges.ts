@@ -1,42 +1,16 @@
-import { type ChapterChallenge, Node, type NodeId } from '#figure';
-import { QUORUM } from './pbft.ts';
+import type { Milestone } from '#course';
+import type { ChapterChallenge } from '#figure';
 import { agreement } from './rules.ts';
 import { stage } from './stage.ts';
-
-type Message = { type: 'pre-prepare' | 'prepare'; value: string };
 
 const PRIMARY = 'r0';
 const backups = ['r1', 'r2', 'r3', 'r4'];
 
-/** Offers both proposals to every backup, so that the player chooses who hears which. */
-class FaultyPrimary extends Node<Message, never, never> {
-  override onStart() {
-    this.broadcast({ type: 'pre-prepare', value: 'x' });
-    this.broadcast({ type: 'pre-prepare', value: 'y' });
-  }
-}
-
-/** PBFT's first two phases. To keep the search small, a backup stores only the votes that it can use immediately. */
-class Backup extends Node<Message, never, { type: 'prepared'; value: string }> {
-  status: { accepted: string | null; prepared: boolean } = { accepted: null, prepared: false };
-  voters: NodeId[] = [];
-
-  override onMessage(from: NodeId, { type, value }: Message) {
-    if (type === 'pre-prepare' && this.status.accepted === null) {
-      this.status.accepted = value;
-      this.voters = [PRIMARY, this.self];
-      for (const backup of backups) {
-        if (backup !== this.self) this.send(backup, { type: 'prepare', value });
-      }
-    }
-    if (this.status.prepared || value !== this.status.accepted || this.voters.includes(from)) return;
-    this.voters.push(from);
-    if (this.voters.length < QUORUM) return;
-    this.status.prepared = true;
-    this.voters = [];
-    this.output({ type: 'prepared', value });
-  }
-}
+const preparedWithout = (silent: string, value: string): Milestone => ({
+  what: `a backup can become prepared for ${value} while ${silent} is silent`,
+  facts: [{ output: (fact) => (fact.value as { value: string }).value === value }], // as in `agreement`
+  without: { send: ({ node }) => node === silent },
+});
 
 export const challenges: ChapterChallenge[] = [
   {
@@ -60,7 +34,13 @@ export const challenges: ChapterChallenge[] = [
     fix:
       'Any two quorums must share a correct replica. With one faulty replica, quorums of three are enough for four ' +
       'replicas, but five replicas need quorums of four.',
-    roles: { faulty: FaultyPrimary, backup: Backup },
+    repair: {
+      runsOn: 'every backup',
+      question: 'Two groups of three shared only the liar. How many votes does a backup need, with five replicas?',
+      reference: 'if (votes >= 4) this.prepare(value);',
+      stillWorks: [preparedWithout('r1', 'x'), preparedWithout('r4', 'y')],
+    },
+    roles: { faulty: 'FaultyPrimary', backup: 'Backup' },
     nodes: [{ id: PRIMARY, role: 'faulty' }, ...backups.map((id) => ({ id, role: 'backup' }))],
     network: 'set',
     stage,

@@ -1,9 +1,9 @@
-/** The ABD register with several writers, and two versions that each skip a phase. */
+/** The ABD register with several writers, and a version that skips a phase. */
 import { Node, type NodeId } from '#figure';
 import { type Done, done, type Operation, type Value } from './register.ts';
 
 /** A value with its tag, (counter, writer). */
-type Copy = { counter: number; writer: NodeId; value: Value };
+export type Copy = { counter: number; writer: NodeId; value: Value };
 
 type Message =
   | { type: 'query'; id: string }
@@ -62,13 +62,5 @@ export class ReadsInOnePhase extends AbdServer {
   protected override startSecondPhase(operation: Operation, newest: Copy) {
     if (operation.type === 'read') this.output(done(operation, newest.value));
     else super.startSecondPhase(operation, newest);
-  }
-}
-
-/** Incorrect: the writer's own copy may be older than a write that has finished. */
-export class WritesInOnePhase extends AbdServer {
-  override onRequest(operation: Operation) {
-    if (operation.type === 'write') this.startSecondPhase(operation, this.copy);
-    else super.onRequest(operation);
   }
 }

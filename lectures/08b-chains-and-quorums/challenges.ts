@@ -1,7 +1,6 @@
 /** The challenge of chapter 08b: why a write of ABD needs its first phase. */
-import { type Json, property, type Ref, Violation } from '#course';
+import { type FactTest, type Json, property, type Ref, Violation } from '#course';
 import type { ChapterChallenge, NodeId } from '#figure';
-import { WritesInOnePhase } from './abd.ts';
 import { write } from './register.ts';
 import { stage } from './stage.ts';
 
@@ -45,6 +44,8 @@ const laterWriteKept = property<Progress>({
   },
 });
 
+const finishes = (writer: NodeId): FactTest => ({ output: ({ node }) => node === writer });
+
 export const challenges: ChapterChallenge[] = [
   {
     id: 'earlier-write-wins',
@@ -68,7 +69,16 @@ export const challenges: ChapterChallenge[] = [
     fix:
       'A writer first asks a majority for their tags, and chooses a higher one, as in the ABD algorithm. Every ' +
       'majority includes a server that acknowledged the earlier write.',
-    roles: { server: WritesInOnePhase },
+    repair: {
+      runsOn: 'a and c',
+      question: 'The later writer built on its own copy, which was out of date. What must it do before it stores?',
+      reference: 'this.askFirst(write);',
+      stillWorks: [
+        { what: 'a’s write can finish, and then c’s', facts: [finishes('a'), finishes('c')] },
+        { what: 'c’s write can finish, and then a’s', facts: [finishes('c'), finishes('a')] },
+      ],
+    },
+    roles: { server: 'Server' },
     nodes: servers.map((id) => ({ id, role: 'server' })),
     network: 'multiset',
     stage,

@@ -4,8 +4,9 @@ import { type Figure, figure, filters, type NodeId, script } from '#figure';
 import { AbdServer, ReadsInOnePhase } from './abd.ts';
 import { AnyServerReads, ChainServer } from './chain.ts';
 import { DynamoServer, StrictQuorumServer, type Version } from './dynamo.ts';
+import { isLinearizable } from './linearizable.ts';
 import { PrimaryBackup, PrimaryReadsAlone } from './primary-backup.ts';
-import { isLinearizable, read, view, write } from './register.ts';
+import { read, view, write } from './register.ts';
 
 const { ask, crash, wait } = script;
 const { delay, drop } = filters;

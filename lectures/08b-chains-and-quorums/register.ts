@@ -1,5 +1,4 @@
-/** What the chapter's programs have in common: they store one value, and are judged by the same rule. */
-import { linearizableRegister } from '#course';
+/** What the chapter's programs have in common: they store one value. */
 import type { NodeId } from '#figure';
 
 /** It is null before the first write. */
@@ -17,11 +16,3 @@ export const read = (nth: number): Read => ({ type: 'read', id: `read ${nth}` })
 export const write = (value: Value): Write => ({ type: 'write', id: `write ${value}`, value });
 export const view = (number: number, members: readonly NodeId[]): View => ({ type: 'view', number, members });
 export const done = ({ id }: Operation, value: Value): Done => ({ type: 'done', id, value });
-
-export const isLinearizable = linearizableRegister({
-  id: 'linearizable',
-  rule: 'Each operation appears to take effect at a single instant between its request and its reply.',
-  source: 'Herlihy & Wing 1990',
-  cause: 'A read missed a value that had already been acknowledged or returned.',
-  lecture: 'the-model',
-});

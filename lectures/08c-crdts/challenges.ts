@@ -1,7 +1,11 @@
+import type { FactTest } from '#course';
 import type { ChapterChallenge } from '#figure';
 import { strongConvergence } from './rules.ts';
-import { ObservedRemoveSet } from './sets.ts';
 import { stage } from './stage.ts';
+
+const holds = (replica: string, set: string): FactTest => ({
+  status: ({ node, after }) => node === replica && (after as { value: string }).value === set, // see `sets.ts`
+});
 
 export const challenges: ChapterChallenge[] = [
   {
@@ -25,8 +29,14 @@ export const challenges: ChapterChallenge[] = [
       'order, but these two came from different senders.',
     fix:
       'Use causal delivery: a replica holds a change back until it has applied ' +
-      'everything that the sender had applied.',
-    roles: { replica: ObservedRemoveSet },
+      'everything that the sender had applied. Or let it remember the removed tags, which are then called tombstones.',
+    repair: {
+      runsOn: 'every replica',
+      question: 'c added a tag that it had already been told to remove. When should a replica ignore an addition?',
+      reference: 'if (!this.removed.has(tag))\n  super.add(value, tag);',
+      stillWorks: [{ what: 'x can appear at c, and be removed again', facts: [holds('c', '{x}'), holds('c', '{}')] }],
+    },
+    roles: { replica: 'Replica' },
     nodes: ['a', 'b', 'c'].map((id) => ({ id, role: 'replica' })),
     network: 'fifo',
     stage,

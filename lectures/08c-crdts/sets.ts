@@ -27,9 +27,19 @@ export class ObservedRemoveSet extends Node<Effect, Request, never> {
   }
 
   override onMessage(from: NodeId, { type, value, tags }: Effect) {
-    if (type === 'add') this.pairs.push(...tags.map((tag) => ({ value, tag })));
-    else this.pairs = this.pairs.filter(({ tag }) => !tags.includes(tag));
+    for (const tag of tags) {
+      if (type === 'add') this.add(value, tag);
+      else this.remove(tag);
+    }
     this.received = incremented(this.received, from);
+  }
+
+  protected add(value: string, tag: string) {
+    this.pairs.push({ value, tag });
+  }
+
+  protected remove(tag: string) {
+    this.pairs = this.pairs.filter((it) => it.tag !== tag);
   }
 }
 

@@ -13,14 +13,21 @@ export interface Milestone<T extends ProtocolTypes = JsonTypes> {
   /** A clause that says what is possible: "a server that has restarted can still vote". */
   readonly what: string;
   readonly facts: readonly FactTest<T>[];
+  /** A fact that must not happen before the last of them, such as a message from a node that may have failed. */
+  readonly without?: FactTest<T>;
   /** Replaces the challenge's requests, if those are too few to expose a fix that handles only them. */
   readonly requests?: readonly RequestPlan[];
 }
 
-/** A `sometimes` property. Its state is the number of the milestone's facts that have happened. */
-export function propertyOfMilestone({ what, facts }: Milestone): AnyProperty {
-  const kinds = facts.flatMap((it) => Object.keys(it) as FactKind[]);
-  const counterOf = (kind: FactKind) => (seen: number, fact: never) => (facts[seen]?.[kind]?.(fact) ? seen + 1 : seen);
+const SPOILT = -1;
+
+/** A `sometimes` property. Its state is the number of the milestone's facts that have happened, or `SPOILT`. */
+export function propertyOfMilestone({ what, facts, without = {} }: Milestone): AnyProperty {
+  const kinds = [...facts, without].flatMap((it) => Object.keys(it) as FactKind[]);
+  const counterOf = (kind: FactKind) => (seen: number, fact: never) => {
+    if (seen < facts.length && without[kind]?.(fact)) return SPOILT;
+    return facts[seen]?.[kind]?.(fact) ? seen + 1 : seen;
+  };
   return {
     kind: 'sometimes',
     id: 'milestone',

@@ -3,9 +3,9 @@ import { loadPlayground } from '../../grading/loader/load-playground.ts';
 import { type ProgramSource, readProgram } from '../../grading/loader/read-program.ts';
 import type { Alternative } from '../../grading/loader/variants.ts';
 import { panelsFile } from '../../web/page/panels-file.ts';
+import { checkRepair } from '../../web/playground/fix/check-repair.ts';
 import { buildFor, flawedProgram, loadLab, searchChallenge } from '../../web/playground/load-lab.ts';
 import { playAtRandom } from '../../web/playground/players.ts';
-import { checkRepair } from './check-repair.ts';
 import { loadStage, StageCheck } from './check-stage.ts';
 import type { LabCheck } from './lab-check.ts';
 

@@ -3,10 +3,13 @@ import { CourseError } from '../../grading/course/errors.ts';
 import { specifierOf } from '../../grading/sandbox/process/bundle.ts';
 import { cachedBundle } from '../../grading/sandbox/process/bundle-cache.mjs';
 import type { SearchedChallenge } from '../../web/playground/challenge/search.ts';
+import { checkRepair } from '../../web/playground/fix/check-repair.ts';
+import type { FlawedProgram } from '../../web/playground/fix/flawed-program.ts';
+import { buildFlawed, readFlawed } from '../../web/playground/fix/read-flawed.ts';
 import { PlaygroundLab } from '../../web/playground/lab.ts';
 import { cachedSearch, challengeWorkerCode } from '../../web/playground/load-lab.ts';
 import type { PlayableChallenges } from '../../web/playground/page-data.ts';
-import { type ChapterChallenge, definitionsOf } from './figures/challenge.ts';
+import { type ChapterChallenge, definitionsOf, protocolOf } from './figures/challenge.ts';
 import { ownProgram } from './figures/own-program.ts';
 import { loadPublished } from './published-code.ts';
 
@@ -25,12 +28,26 @@ export async function loadChallenges(root: string, chapter: string): Promise<rea
   return challenges;
 }
 
-/** Throws a CourseError unless the search is exhaustive, and a reader can make the moves of its shortest win. */
-export function searchChallenge(chapter: string, challenge: ChapterChallenge): SearchedChallenge {
-  const { id, roles } = challenge;
+/**
+ * Throws a CourseError unless the search is exhaustive, a reader can make the moves of its shortest win, and its
+ * `repair` is sound.
+ */
+export async function searchChallenge(
+  root: string,
+  chapter: string,
+  challenge: ChapterChallenge,
+): Promise<SearchedChallenge> {
+  const { id } = challenge;
   const playground = new PlaygroundLab(definitionsOf(chapter, [challenge]));
-  return playground.graphOf(id, ownProgram(roles).live, SEARCH_BOUNDS);
+  if (challenge.repair === undefined) return playground.graphOf(id, ownProgram(challenge.roles).live, SEARCH_BOUNDS);
+  const flawed = flawedProgram(root, chapter, challenge);
+  const searched = playground.graphOf(id, await buildFlawed(flawed), SEARCH_BOUNDS);
+  await checkRepair(playground, id, flawed, searched);
+  return searched;
 }
+
+const flawedProgram = (root: string, chapter: string, challenge: ChapterChallenge): FlawedProgram =>
+  readFlawed(root, `lectures/${chapter}`, { ...challenge, protocol: protocolOf(challenge) });
 
 /** Throws a CourseError. */
 export async function buildChallenges(root: string, chapter: string): Promise<PlayableChallenges> {
@@ -41,14 +58,16 @@ const definitions = definitionsOf(${JSON.stringify(chapter)}, challenges);`;
   const workerCode = await challengeWorkerCode(source, root);
   // A graph depends on the programs, which are in the worker's code, and on the search, which is not.
   const entry = `export * from ${specifierOf(new URL('../../web/playground/lab.ts', import.meta.url))};`;
-  const search = await cachedBundle({ entry, resolveDir: root, outFile: 'search.cjs' });
+  const checker = await cachedBundle({ entry, resolveDir: root, outFile: 'search.cjs' });
   const inputs = new Map([
     ['worker', workerCode],
-    ['search', search.code],
+    ['search', checker.code],
   ]);
   const graphs: { [challenge: string]: string } = {};
   for (const challenge of challenges) {
-    const graph = await cachedSearch(challenge.id, inputs, async () => searchChallenge(chapter, challenge).graph);
+    const files = Object.entries(challenge.repair ? flawedProgram(root, chapter, challenge).files : {});
+    const search = async () => (await searchChallenge(root, chapter, challenge)).graph;
+    const graph = await cachedSearch(challenge.id, new Map([...inputs, ...files]), search);
     graphs[challenge.id] = graph.toString('base64');
   }
   const { menu } = new PlaygroundLab(definitionsOf(chapter, challenges));

@@ -33,7 +33,8 @@ import { whereIn } from '../../grading/sandbox/guest/where.ts';
 import { type ChallengeGraph, Game } from './challenge/game.ts';
 import { findWin, type SearchedChallenge, shortestWin } from './challenge/search.ts';
 import { challengeWorld, challengeWorlds, publicChallenge } from './challenge/worlds.ts';
-import { type Fix, FixedProgram } from './fix/fixed-program.ts';
+import { FixedProgram } from './fix/fixed-program.ts';
+import type { MarkedProgram } from './fix/flawed-program.ts';
 import { flawedRunner, type Loader } from './fix/flawed-runner.ts';
 import type { PlayedRun } from './frame.ts';
 import { type LabManifest, Session, type SessionSetup } from './session.ts';
@@ -68,7 +69,7 @@ interface OpenOptions extends Pick<SessionSetup, 'onProgress'> {
 }
 
 /** A lab's program, a chapter's classes, or a public program with its flawed lines. */
-type ChallengeProgram = BuiltProgram | LiveProgram | Fix;
+type ChallengeProgram = BuiltProgram | LiveProgram | MarkedProgram;
 
 export class PlaygroundLab {
   private readonly lab: LabDefinitions;
@@ -133,7 +134,7 @@ export class PlaygroundLab {
   }
 
   /** A public challenge's program, with other lines in place of the flawed ones. Throws a CourseError. */
-  fixedProgram(id: string, fix: Fix): FixedProgram {
+  fixedProgram(id: string, fix: MarkedProgram): FixedProgram {
     return new FixedProgram(this.challenge(id), this.lab, fix, this.load);
   }
 

@@ -21,7 +21,7 @@ import { builtGraph } from '../../grading/loader/student-copy.ts';
 import { bundleEntry, specifierOf } from '../../grading/sandbox/process/bundle.ts';
 import { cachedBundle } from '../../grading/sandbox/process/bundle-cache.mjs';
 import type { SearchedChallenge } from './challenge/search.ts';
-import { type FlawedProgram, flawedRange } from './fix/flawed-program.ts';
+import type { FlawedProgram } from './fix/flawed-program.ts';
 import { buildFlawed, readFlawed } from './fix/read-flawed.ts';
 import type { PlaygroundLab } from './lab.ts';
 import type { PlayableChallenges } from './page-data.ts';
@@ -159,9 +159,7 @@ function secretProgram({ manifest, playground }: LoadedLab, id: string): Program
 export async function searchChallenge(lab: LoadedLab, id: string): Promise<SearchedChallenge> {
   const flawed = flawedProgram(lab, id);
   const program =
-    flawed === undefined
-      ? (await buildFor(lab, secretProgram(lab, id))).built
-      : { built: await buildFlawed(flawed), lines: flawedRange(flawed) };
+    flawed === undefined ? (await buildFor(lab, secretProgram(lab, id))).built : await buildFlawed(flawed);
   try {
     return lab.playground.graphOf(id, program);
   } catch (error) {

@@ -5,17 +5,21 @@ import type { Protocol } from '../../../grading/course/suite.ts';
 
 export type Roles = { readonly [role: string]: new () => object };
 
-/** Such classes need no schemas: any JSON data may be sent. */
-export function ownProgram(roles: Roles): { protocol: Protocol; live: LiveProgram } {
+/** A chapter's classes need no schemas: any JSON data may be sent. `classes`: role → the name of its class. */
+export function untypedProtocol(classes: { readonly [role: string]: string }): Protocol {
   const any = {} as TSchema; // the empty schema
+  const roleOf = (name: string) => ({ file: 'figure', export: name, request: any, output: any, status: any });
+  const roles = Object.fromEntries(Object.entries(classes).map(([role, name]) => [role, roleOf(name)]));
+  return { id: 'figure', message: any, roles };
+}
+
+export function ownProgram(roles: Roles): { protocol: Protocol; live: LiveProgram } {
   const each = <T>(of: (role: string, Class: new () => object) => T) =>
     Object.fromEntries(Object.entries(roles).map(([role, Class]) => [role, of(role, Class)]));
-  const classes = each((role) => ({ file: 'figure', export: role, request: any, output: any, status: any }));
+  const protocol = untypedProtocol(each((role) => role));
   const exports = { figure: each((_, Class) => withStatus(Class)) };
-  return {
-    protocol: { id: 'figure', message: any, roles: classes },
-    live: { start: () => ({ exports, reset() {}, position: () => -1 }), classes, where: () => undefined },
-  };
+  const start = () => ({ exports, reset() {}, position: () => -1 });
+  return { protocol, live: { start, classes: protocol.roles, where: () => undefined } };
 }
 
 /** The simulator asks every node for its status, but a figure's client may have nothing to show. */

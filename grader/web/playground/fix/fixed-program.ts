@@ -6,24 +6,17 @@ import { Unreadable } from '../../../engine/model-checker/paths/state-backend.ts
 import { OpeningError } from '../../../engine/model-checker/paths/stepper.ts';
 import { ClockRead } from '../../../engine/model-checker/states/answers.ts';
 import type { NodeError, TraceEvent } from '../../../engine/trace/events.ts';
-import type { BuiltProgram } from '../../../grading/compiler/program.ts';
 import { settingOf } from '../../../grading/course/make-world.ts';
 import { propertyOfMilestone } from '../../../grading/course/milestone.ts';
 import { type Challenge, type ChallengeWorld, modelCheckOf } from '../../../grading/course/playground.ts';
 import { Game, type GameLab } from '../challenge/game.ts';
 import type { Position } from '../challenge/position.ts';
-import { isInRange, type LineRange } from './flawed-program.ts';
+import { isInRange, type LineRange, type MarkedProgram } from './flawed-program.ts';
 import { flawedRunner, type Loader, type RunnerFor } from './flawed-runner.ts';
 import type { Replay, Verdict } from './verdict.ts';
 
 /** What a browser can search in a few seconds. A fix that adds a counter can make the search endless. */
 export const FIX_BOUNDS = { states: 500_000, depth: 200, handlers: 50_000 };
-
-export interface Fix {
-  readonly built: BuiltProgram;
-  /** Where the player's lines are. */
-  readonly lines: LineRange;
-}
 
 class TooManyHandlers extends Error {}
 
@@ -36,7 +29,7 @@ export class FixedProgram {
   private game: Game | undefined;
   private readsClock = false;
 
-  constructor(challenge: Challenge, lab: GameLab, { built, lines }: Fix, load: Loader) {
+  constructor(challenge: Challenge, lab: GameLab, { built, lines }: MarkedProgram, load: Loader) {
     const { probed: _, ...faster } = built;
     this.challenge = challenge;
     this.lab = lab;

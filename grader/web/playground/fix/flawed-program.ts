@@ -3,6 +3,7 @@
  * surround the lines that the page shows, and `flaw:start` and `flaw:end` those among them that the player can replace.
  */
 import type { BuildInput } from '../../../grading/compiler/build-program.ts';
+import type { BuiltProgram } from '../../../grading/compiler/program.ts';
 import { CourseError } from '../../../grading/course/errors.ts';
 
 /** JSON data. Paths start at the course's root. */
@@ -27,6 +28,12 @@ export interface LineRange {
   readonly file: string;
   readonly from: number;
   readonly to: number;
+}
+
+/** A built program, and where its flawed lines are, or those that have replaced them. */
+export interface MarkedProgram {
+  readonly built: BuiltProgram;
+  readonly lines: LineRange;
 }
 
 /** More would not fit beside the stage. */

@@ -2,10 +2,9 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { buildProgram } from '../../../grading/compiler/build-program.ts';
-import type { BuiltProgram } from '../../../grading/compiler/program.ts';
 import { CourseError } from '../../../grading/course/errors.ts';
 import type { ChallengeWorld } from '../../../grading/course/playground.ts';
-import { buildInputOf, excerptOf, type FlawedProgram } from './flawed-program.ts';
+import { buildInputOf, excerptOf, type FlawedProgram, flawedRange, type MarkedProgram } from './flawed-program.ts';
 
 /** Types are not needed to run a program, so the files that they come from stay behind. */
 const VALUE_IMPORTS = /^(?:import|export) (?!type )[^;]*? from ['"](\.[^'"]*)['"]/gm;
@@ -32,8 +31,8 @@ export function readFlawed(root: string, folder: string, { id, nodes, protocol }
 }
 
 /** `replacement` takes the place of the flawed lines. Throws a CourseError. */
-export async function buildFlawed(program: FlawedProgram, replacement?: string): Promise<BuiltProgram> {
+export async function buildFlawed(program: FlawedProgram, replacement?: string): Promise<MarkedProgram> {
   const result = await buildProgram(buildInputOf(program, replacement));
-  if (result.kind === 'built') return result.program;
+  if (result.kind === 'built') return { built: result.program, lines: flawedRange(program, replacement) };
   throw new CourseError(result.problems.map(({ file, line, text }) => `${file}:${line}: ${text}`).join('\n'));
 }

@@ -1,10 +1,10 @@
 /** Proves that a challenge can be fixed, and only by a real fix. */
-import { CourseError } from '../../grading/course/errors.ts';
-import type { SearchedChallenge } from '../../web/playground/challenge/search.ts';
-import { excerptOf, type FlawedProgram, flawedRange } from '../../web/playground/fix/flawed-program.ts';
-import { buildFlawed } from '../../web/playground/fix/read-flawed.ts';
-import type { Verdict } from '../../web/playground/fix/verdict.ts';
-import type { PlaygroundLab } from '../../web/playground/lab.ts';
+import { CourseError } from '../../../grading/course/errors.ts';
+import type { SearchedChallenge } from '../challenge/search.ts';
+import type { PlaygroundLab } from '../lab.ts';
+import { excerptOf, type FlawedProgram } from './flawed-program.ts';
+import { buildFlawed } from './read-flawed.ts';
+import type { Verdict } from './verdict.ts';
 
 /** What a player is told after the shortest win, with these lines in place of the flawed ones. Throws a CourseError. */
 export async function tryFix(
@@ -14,7 +14,7 @@ export async function tryFix(
   { graph, answer }: SearchedChallenge,
   replacement: string,
 ): Promise<Verdict> {
-  const fix = { built: await buildFlawed(program, replacement), lines: flawedRange(program, replacement) };
+  const fix = await buildFlawed(program, replacement);
   return lab.fixedProgram(id, fix).judge(answer, lab.game(id, graph));
 }
 
