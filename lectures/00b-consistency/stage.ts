@@ -4,6 +4,7 @@ import type { Done, Message, Request } from './registers.ts';
 
 const replicas = ['a', 'b'];
 
+/** Only the client writes, and its request has the id c1. */
 export const stage: StageDescription = {
   fields({ role, status, requests, outputs, received }) {
     if (role === 'replica') return [{ label: 'x', memory: `${status.x}` }];
@@ -14,11 +15,10 @@ export const stage: StageDescription = {
   },
   message(message: Message) {
     if (message.type === 'read') return `Read ${message.key}`;
-    if (message.type === 'done') return 'Done';
+    if (message.type === 'done') return message.id === 'c1' ? 'Done' : `${message.key} is ${message.value}`;
     return `${message.type === 'write' ? 'Write' : 'Apply'} ${message.key} = ${message.value}`;
   },
   request: (request: Request) =>
     request.type === 'read' ? `Read ${request.key}` : `Write ${request.key} = ${request.value}`,
-  // Only the client writes, and its request has the id c1.
   output: ({ id, key, value }: Done) => `${id === 'c1' ? 'wrote' : 'read'} ${key} = ${value}`,
 };

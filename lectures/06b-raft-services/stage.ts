@@ -1,13 +1,15 @@
 /** The words on the stage for this chapter's challenge. Its servers never crash, so they keep everything in memory. */
 import { asTerm, asTiles, type StageDescription, sealed } from '#course';
-import type { Output, Request } from './server.ts';
+import type { Output, Request } from './flawed/late-confirmation.ts';
 
-function wordsOf({ type, log, length }: { type: string; log: string[]; length: number }): string | undefined {
+type Fields = { type: string; log: string[]; length: number; round: number };
+
+function wordsOf({ type, log, length, round }: Fields): string | undefined {
   if (type === 'requestVote') return 'Vote for me?';
   if (type === 'vote') return 'Vote granted';
   // Every log starts with one entry.
-  if (type === 'append') return log.length > 1 ? `Append “${log.at(-1)}”` : 'Heartbeat';
-  if (type === 'accepted') return length > 1 ? 'Appended' : 'Still with you';
+  if (type === 'append') return log.length > 1 ? `Append “${log.at(-1)}”` : `Heartbeat ${round}`;
+  if (type === 'accepted') return length > 1 ? 'Appended' : `Got heartbeat ${round}`;
   return type === 'rejected' ? 'Rejected' : undefined;
 }
 

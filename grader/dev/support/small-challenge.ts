@@ -51,7 +51,7 @@ export const totalIsNever = (total: number) =>
     on: { output: (_, { value, ref }) => (value === total ? new Violation({ facts: [ref] }, 'It is now.') : null) },
   });
 
-export function search(changes: Partial<Omit<Challenge, "repair">> = {}, client = Client) {
+export function search(changes: Partial<Omit<Challenge, 'repair'>> = {}, client = Client) {
   const roles = { client, server: Server };
   const texts = { title: '', objective: '', task: '', hints: [], moral: '', fix: '', difficulty: 1 } as const;
   const challenge = {

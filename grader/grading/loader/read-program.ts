@@ -29,6 +29,8 @@ export type ProgramSource =
   | { readonly kind: 'before-step' | 'after-step'; readonly id: string }
   /** One of the lesson's common mistakes: `Mistake.id`. */
   | { readonly kind: 'mistake'; readonly id: string }
+  /** Files that are in no folder. */
+  | ({ readonly kind: 'files' } & Pick<Program, 'label' | 'files'>)
   /** A folder, as the user typed it. */
   | { readonly kind: 'folder'; readonly path: string };
 
@@ -90,6 +92,8 @@ function readOwn(manifest: Manifest, source: ProgramSource, cwd: string, root: s
         ...readHandIn(manifest, resolve(cwd, source.path), source.path, root),
         folder: folderUrl(resolve(cwd, source.path)),
       };
+    case 'files':
+      return { label: source.label, files: source.files };
     case 'skeleton':
       return {
         label: 'skeleton',

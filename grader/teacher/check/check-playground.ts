@@ -7,6 +7,7 @@ import { checkRepair } from '../../web/playground/fix/check-repair.ts';
 import { buildFor, flawedProgram, loadLab, searchChallenge } from '../../web/playground/load-lab.ts';
 import { playAtRandom } from '../../web/playground/players.ts';
 import { loadStage, StageCheck } from './check-stage.ts';
+import { checkUseless } from './check-flawed.ts';
 import type { LabCheck } from './lab-check.ts';
 
 const RANDOM_MOVES = 150;
@@ -15,9 +16,10 @@ const games = { usual: 1, full: 10 } as const;
 
 /** Returns the picture of the example run, as SVG; undefined if the lab has none. */
 export async function checkPlayground(
-  { manifest, isFull, say }: LabCheck,
+  check: LabCheck,
   alternatives: readonly Alternative[],
 ): Promise<string | undefined> {
+  const { manifest, isFull, say } = check;
   const definition = await loadPlayground(manifest.id);
   if (definition === undefined) return undefined;
   const lab = await loadLab(manifest);
@@ -54,6 +56,7 @@ export async function checkPlayground(
       if (flawed === undefined) continue;
       const states = await checkRepair(lab.playground, id, flawed, searched);
       say(true, `challenge ${id}: its reference fix holds in all ${states} states`);
+      await checkUseless(check, id, flawed, lab.playground.challenge(id).repair?.reference ?? '');
     } catch (error) {
       say(false, errorMessage(error));
     }
