@@ -1,7 +1,7 @@
 import { type FactTest, type NodeId, property, Violation } from '#course';
 import type { ChapterChallenge } from '#figure';
-import { stage } from './stage.ts';
 import type { Done } from './registers.ts';
+import { stage } from './stage.ts';
 
 /** `late`: the replicas whose read began after `sawWrite` had returned the new value. */
 const neverGoesBack = property<{ sawWrite: NodeId | null; late: NodeId[] }>({

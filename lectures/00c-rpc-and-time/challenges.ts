@@ -1,7 +1,7 @@
 import type { FactTest } from '#course';
 import type { ChapterChallenge } from '#figure';
-import { stage } from './stage.ts';
 import { atMostOnce } from './at-most-once.ts';
+import { stage } from './stage.ts';
 
 const reports = (outcome: string): FactTest => ({
   output: ({ value }) => (value as { type: string }).type === outcome, // every output has a type

@@ -6,8 +6,8 @@ import { panelsFile } from '../../web/page/panels-file.ts';
 import { checkRepair } from '../../web/playground/fix/check-repair.ts';
 import { buildFor, flawedProgram, loadLab, searchChallenge } from '../../web/playground/load-lab.ts';
 import { playAtRandom } from '../../web/playground/players.ts';
-import { loadStage, StageCheck } from './check-stage.ts';
 import { checkUseless } from './check-flawed.ts';
+import { loadStage, StageCheck } from './check-stage.ts';
 import type { LabCheck } from './lab-check.ts';
 
 const RANDOM_MOVES = 150;
