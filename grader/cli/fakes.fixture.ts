@@ -60,9 +60,9 @@ export const sampleCourse: Course = {
         ? 'handed in'
         : source.kind === 'folder'
           ? source.path
-          : source.kind === 'solution' || source.kind === 'skeleton'
-            ? source.kind
-            : `${source.kind} ${source.id}`;
+          : 'id' in source
+            ? `${source.kind} ${source.id}`
+            : source.kind;
     return { label, files: new Map([['lamport-clock.ts', 'export {}']]) };
   },
 };

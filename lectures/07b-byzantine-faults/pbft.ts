@@ -6,7 +6,7 @@
 import { Node, type NodeId } from '#figure';
 
 const F = 1;
-const QUORUM = 2 * F + 1;
+export const QUORUM = 2 * F + 1;
 
 type Proposal = { view: number; value: string };
 type Vote = Proposal & { type: 'prepare' | 'commit' };

@@ -18,9 +18,12 @@ export const stage: StageDescription = {
   },
   fields(node) {
     if (node.role === 'faulty') return [{ label: 'proposed', memory: 'x and y' }];
+    // A player's fix may need more votes than the flawed program.
+    const voters = [...new Set(votersOf(node))];
+    const needed = node.status.prepared ? QUORUM : Math.max(QUORUM, voters.length + 1);
     return [
       { label: 'voted for', memory: node.status.accepted ?? 'nothing' },
-      { label: 'votes', memory: asSeats(votersOf(node), QUORUM) },
+      { label: 'votes', memory: asSeats(voters, needed) },
     ];
   },
   message: ({ type, value }) => (type === 'prepare' ? `Prepare ${value}` : `Pre-prepare ${value}`),
