@@ -4,12 +4,12 @@
  */
 import { Node, type NodeId } from '#figure';
 
-type Message = { readonly type: 'requestVote' | 'voteReply' | 'appendEntries'; readonly term: number };
-type Stored = { readonly term: number; readonly votedFor: NodeId | null };
+export type Message = { readonly type: 'requestVote' | 'voteReply' | 'appendEntries'; readonly term: number };
+export type Stored = { readonly term: number; readonly votedFor: NodeId | null };
 export type Status = { readonly role: 'follower' | 'candidate' | 'leader'; readonly term: number };
 
 const HEARTBEAT_MS = 50;
-const TIMEOUT_MIN_MS = 80;
+const TIMEOUT_MIN_MS = 100;
 const TIMEOUT_MAX_MS = 300;
 
 export class Server extends Node<Message, never, never> {

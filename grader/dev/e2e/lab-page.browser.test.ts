@@ -247,8 +247,7 @@ test('progress is kept, a share shows the same event and touches nothing, and a 
   const press = (on: Page, name: string) => on.getByRole('button', { name, exact: true }).press('Enter');
   const eventIn = (on: Page) => on.locator('#pane-run .event h2').innerText();
   await page.goto(`${site.address}index.html`);
-  expect((await page.locator('body').innerText()).split(/\s+/, 30).join(' ')).toContain('Start lab 00');
-  await page.getByRole('link', { name: 'Start lab 00' }).click();
+  await page.getByRole('link', { name: 'Start the first lab' }).click();
   await page.locator('.lesson[data-screen=A1]').waitFor();
   await openFiles(page, solution);
   await grade(page);
@@ -332,7 +331,7 @@ test('progress is kept, a share shows the same event and touches nothing, and a 
   await reader.getByText('Restored lab').waitFor();
   await reader.goto(`${site.address}index.html`);
   await reader.getByRole('link', { name: 'Start lab 05' }).waitFor();
-  expect(await reader.locator(`[data-lab="${LAB}"]`).innerText()).toBe('Finished');
+  expect(await reader.locator(`[data-lab="${LAB}"] .standing`).innerText()).toBe('Finished');
   expect(await accessibilityViolations(reader)).toEqual([]);
 });
 

@@ -205,9 +205,12 @@ function facts(token: Directive, context: Rendering): string {
   return `<table class="facts"><thead><tr>${heads.join('')}</tr></thead><tbody>${rows.join('\n')}</tbody></table>`;
 }
 
-/** `::challenge 05 two-leaders`. The number is that of a lab, of this chapter, or of both. */
+/**
+ * `::challenge 05 two-leaders`. The number is that of a lab, of this chapter, or of both. Any words after
+ * the id replace the challenge's title.
+ */
 function challenge(token: Directive, context: Rendering): string {
-  const [, number = '', id] = /^(\S+) +(\S+)$/.exec(token.argument) ?? [];
+  const [, number = '', id, title] = /^(\S+) +(\S+)(?: +(.+))?$/.exec(token.argument) ?? [];
   if (id === undefined)
     return context.refuse(
       token,
@@ -222,7 +225,8 @@ function challenge(token: Directive, context: Rendering): string {
       token,
       "Students get all of a chapter's challenges.ts, so :::instructor cannot hide a challenge.",
     );
-  if (ofChapter !== undefined) return challengeBox({ ...ofChapter, origin: chapterOrigin(chapter) }, context);
+  if (ofChapter !== undefined)
+    return challengeBox({ ...ofChapter, title: title ?? ofChapter.title, origin: chapterOrigin(chapter) }, context);
 
   const refuse = (owner: string, available: readonly Pick<Challenge, 'id'>[]) => {
     const ids = available.map((each) => each.id);
@@ -240,7 +244,10 @@ function challenge(token: Directive, context: Rendering): string {
   const ofLab = all.find((each) => each.id === id);
   if (ofLab === undefined) return refuse('Lab', [...all, ...own]);
   if (!context.pages.get(`labs/${lab}/README.md`)?.isReleased) return '';
-  return challengeBox({ ...ofLab, origin: labOrigin(lab, context.runsChallenges) }, context);
+  return challengeBox(
+    { ...ofLab, title: title ?? ofLab.title, origin: labOrigin(lab, context.runsChallenges) },
+    context,
+  );
 }
 
 function challengeBox(challenge: SiteChallenge, context: Rendering): string {

@@ -25,7 +25,7 @@ test('the list has the tutorial first, then goes by difficulty and `contents`, a
   const shipped = { system: 'A & B', version: '1.2' };
   const { root } = smallCourse({
     ...chapterWith('12-a', [{ id: 'easy-a' }, { id: 'guided', difficulty: 2, tutorial: [] }]),
-    ...chapterWith('13-b', [{ id: 'hard', difficulty: 4, shipped }, { id: 'easy-b' }]),
+    ...chapterWith('13-b', [{ id: 'hard', difficulty: 4, shipped, twist: 'Its own flaw.' }, { id: 'easy-b' }]),
     ...chapterWith('14-c', [{ id: 'left-out' }]),
     ...withContents('11, 13, 12'),
   });
@@ -33,7 +33,8 @@ test('the list has the tutorial first, then goes by difficulty and `contents`, a
   const list = await build.file(CHALLENGE_LIST);
   const ids = idsIn(list);
   expect(ids).toEqual(['guided', 'easy-b', 'easy-a', 'hard']);
-  expect(list).toMatch(/About 13-b · .*A &\S+; B 1\.2/);
+  expect(list).toMatch(/About 13-b.*Shipped in A &\S+; B 1\.2/);
+  expect(list).toMatch(/Bugs that shipped.*A &\S+; B.*Its own flaw\..*\n.*hard\.html/);
   for (const [place, id] of ids.entries()) {
     const page = String(await build.file(`challenges/${id}.html`));
     expect(/([\w-]+)\.html" rel="next"/.exec(page)?.[1]).toBe(ids[place + 1]);

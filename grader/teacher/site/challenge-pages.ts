@@ -1,20 +1,14 @@
-/** Lays out the list of challenges, and each challenge's own page. */
+/** The pages in challenges/: their list, and each challenge's own. */
 import { escaped } from '../../views/picture/svg-text.ts';
 import { dataScript } from '../../web/page/document.ts';
-import { challengeMain, withCode } from '../../web/playground/challenge/markup.ts';
+import { challengeMain } from '../../web/playground/challenge/markup.ts';
 import { playCommand, statementOf } from './challenge-box.ts';
 import type { ListedChallenge } from './challenge-list.ts';
+import { LIST_SUMMARY, LIST_TITLE, listPage, shippedIn } from './challenge-list-page.ts';
 import { CHALLENGE_LIST, challengePath, graphScript, type OwnPageData, workerScript } from './challenge-paths.ts';
 import { documentOf, frame, HOME_PAGE, type Site } from './pages.ts';
 import { hrefOf } from './rendering.ts';
 import { wordsIn } from './words.ts';
-
-const TITLE = 'Break the protocol';
-const SUMMARY =
-  'In these challenges, you decide which messages arrive, which timers fire and which nodes crash. ' +
-  'Find a run that goes wrong, in as few moves as you can. You need no code.';
-
-const difficulties = { 1: 'Very easy', 2: 'Easy', 3: 'Medium', 4: 'Hard', 5: 'Very hard' };
 
 /** Path in the site → content. `challenges`: in order. */
 export function challengePages(site: Site, challenges: readonly ListedChallenge[]): Map<string, string> {
@@ -29,44 +23,13 @@ export function challengeSections(challenges: readonly ListedChallenge[]): strin
   if (challenges.length === 0) return [];
   const sections = challenges.map((it) => ({
     id: challengePath(it.id),
-    page: TITLE,
+    page: LIST_TITLE,
     title: escaped(it.title),
     text: [escaped(it.objective), escaped(it.task), shippedIn(it)].join(' '),
   }));
-  return [{ id: CHALLENGE_LIST, page: TITLE, title: TITLE, text: SUMMARY }, ...sections].map((it) =>
+  return [{ id: CHALLENGE_LIST, page: LIST_TITLE, title: LIST_TITLE, text: LIST_SUMMARY }, ...sections].map((it) =>
     JSON.stringify(it),
   );
-}
-
-const shippedIn = ({ shipped }: ListedChallenge): string =>
-  shipped === undefined ? '' : escaped(`Shipped in ${shipped.system} ${shipped.version}`);
-
-const groupOf = ({ tutorial, difficulty }: ListedChallenge): string =>
-  tutorial === undefined ? difficulties[difficulty] : 'Start here';
-
-/** `challenges.browser.ts` fills in what this browser has won. */
-function listPage(site: Site, challenges: readonly ListedChallenge[]): string {
-  const groups = [...new Set(challenges.map(groupOf))];
-  const headings = groups.map((text) => ({ level: 2, id: text.toLowerCase().replace(' ', '-'), text }));
-  const lists = headings.map(({ id, text }) => {
-    const cards = challenges.filter((it) => groupOf(it) === text).map(cardOf);
-    return `<h2 id="${id}">${text}</h2><ul class="challenge-list">${cards.join('\n')}</ul>`;
-  });
-  const main = `<h1>${TITLE}</h1><p class="summary">${SUMMARY}</p><p class="forms" id="challenges-won"></p>
-${lists.join('\n') || '<p>This course has no challenges yet.</p>'}`;
-  return frame(site, { page: CHALLENGE_LIST, language: 'en' }, TITLE, main, headings);
-}
-
-function cardOf(challenge: ListedChallenge): string {
-  const { id, title, objective, topic, origin, shipped, tutorial } = challenge;
-  const details = [topic.title];
-  if (tutorial !== undefined) details.push('Teaches the controls');
-  if (shipped !== undefined) details.push(`<b class="shipped">${shippedIn(challenge)}</b>`);
-  // Wins under `lockstep play` are not recorded here.
-  const result = origin.folder === undefined ? '' : `<p class="result" data-result-of="${id}"></p>`;
-  if (origin.folder === undefined) details.push('Needs <code>lockstep play</code>');
-  return `<li><h3><a href="${hrefOf(CHALLENGE_LIST, challengePath(id))}">${escaped(title)}</a></h3>
-<p>${withCode(objective)}</p><p class="forms">${details.join(' · ')}</p>${result}</li>`;
 }
 
 /** The script finds the links by their ids, and puts them into the top bar of the challenge's screen. */
@@ -78,7 +41,7 @@ function ownPage(site: Site, challenge: ListedChallenge, all: readonly ListedCha
   const place = `${index + 1} of ${all.length}`;
   const next = all[index + 1];
   const link = (id: string, to: string, text: string) => `<a id="${id}" href="${to}">${text}</a>`;
-  const list = link('list', hrefOf(page, CHALLENGE_LIST), TITLE);
+  const list = link('list', hrefOf(page, CHALLENGE_LIST), LIST_TITLE);
   const anchor = topic.anchor === undefined ? '' : `#${topic.anchor}`;
   const turns = [link('reading', hrefOf(page, topic.page) + anchor, `Read “${topic.title}”`)];
   if (next !== undefined)

@@ -1,16 +1,11 @@
-/** Runs and draws the home page's cluster. `home-cluster.ts` bundles this file with a chapter's program. */
+/** Runs the home page's cluster on the stage. `home-cluster.ts` bundles this file with a chapter's program. */
 import { html, render } from 'lit-html';
-import { arrange } from '../../web/playground/geometry.ts';
-import { clusterDrawing } from '../../web/playground/page/cluster.browser.ts';
-import { chip } from '../../web/playground/page/widgets.browser.ts';
-import type { Scene } from '../../web/playground/scene.ts';
+import type { Scene, SceneMove, SceneNode } from '../../web/stage/scene.ts';
+import { stage } from '../../web/stage/stage.browser.ts';
 import { ClusterRun, type LiveCluster } from './figures/live-cluster.ts';
 
 /** After a longer gap between two frames, as in a hidden tab, the run does not try to catch up. */
 const GAP_MAX_SECONDS = 0.25;
-
-/** The drawing's proportions, which `home.css` has too. */
-const SIZE = { width: 360, height: 260 };
 
 const reducedMotion = matchMedia('(prefers-reduced-motion: reduce)');
 
@@ -18,7 +13,7 @@ const reducedMotion = matchMedia('(prefers-reduced-motion: reduce)');
 const withoutMotion = (scene: Scene): Scene => ({
   ...scene,
   messages: [],
-  nodes: scene.nodes.map((node) => ({ ...node, timers: [] })),
+  nodes: scene.nodes.map((node) => ({ ...node, timer: undefined })),
 });
 
 export class ClusterView {
@@ -53,34 +48,26 @@ export class ClusterView {
   }
 
   private view() {
-    const { cluster, scene, now, running } = this.run;
-    const drawing = clusterDrawing(reducedMotion.matches ? withoutMotion(scene) : scene, now, undefined, SIZE);
-    const legend = Object.entries(cluster.marks).map(([type, mark]) => html`<span>${chip(mark)} ${type}</span>`);
+    const { scene, description } = this.run;
+    const withMoves = { ...scene, nodes: scene.nodes.map((node) => ({ ...node, moves: [this.moveAt(node)] })) };
     const togglePause = () => {
       this.isPaused = !this.isPaused;
       this.update();
     };
     // A screen reader should not interrupt somebody who is reading another part of the page.
     const politeness = this.element.matches(':focus-within') ? 'polite' : 'off';
-    return html`<div class="servers"><div aria-hidden="true">${drawing}</div>${this.buttons(scene)}</div>
-      <p class="caption" aria-live=${politeness}>${cluster.describe(running)}</p>
-      <p class="legend">${legend}
-        <button type="button" @click=${togglePause}>${this.isPaused ? 'Resume' : 'Pause'}</button></p>`;
+    const [first, ...rest] = description.split(/(?<=[.?!]) /);
+    return html`<button type="button" class="pause" @click=${togglePause}>${this.isPaused ? 'Resume' : 'Pause'}</button>
+      <div>${stage(reducedMotion.matches ? withoutMotion(withMoves) : withMoves)}</div>
+      <p class="sentence" aria-live=${politeness}><b>${first}</b> ${rest.join(' ')}</p>`;
   }
 
-  /** A transparent button lies over each node. */
-  private buttons({ nodes, layout, picture }: Scene) {
-    const ids = nodes.map(({ id }) => id);
-    const { width, height, places } = arrange(ids, layout, SIZE);
-    return [...places].map(([id, { x, y }]) => {
-      const row = picture.rows.find(({ node }) => node === id);
-      const label = row === undefined ? `Restart ${id}` : `Crash ${id} (${row.summary})`;
-      const toggle = () => {
-        this.run.toggle(id);
-        this.update();
-      };
-      return html`<button type="button" aria-label=${label} @click=${toggle}
-        style="left: ${50 + (100 * x) / width}%; top: ${50 + (100 * y) / height}%"></button>`;
-    });
+  /** It keeps its name, so that the button keeps the focus. */
+  private moveAt({ id, isUp }: SceneNode): SceneMove {
+    const make = () => {
+      this.run.toggle(id);
+      this.update();
+    };
+    return { name: `toggle ${id}`, label: isUp ? 'Crash' : 'Restart', icon: isUp ? 'crash' : 'restart', make };
   }
 }

@@ -15,7 +15,7 @@ export async function loadCluster(root: string, chapter: string): Promise<LiveCl
   if (exported.cluster === undefined) throw new CourseError('This file must export a `LiveCluster` called `cluster`.');
   const cluster = exported.cluster as LiveCluster; // it is tried out next
   // A program that fails at once should fail the build, and not in front of a visitor.
-  cluster.describe(new ClusterRun(cluster).running);
+  void new ClusterRun(cluster).description;
   return cluster;
 }
 

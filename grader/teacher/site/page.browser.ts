@@ -1,7 +1,7 @@
 /** The script for every page except the slides: figures, challenges, search and the theme. */
 
 import { offerTheme } from '../../web/page/panes.browser.ts';
-import { showWins } from './challenges.browser.ts';
+import { showWins } from './challenge-list.browser.ts';
 import { fitFigures, offerSteps } from './figures.browser.ts';
 import { offerSearch } from './search.browser.ts';
 

@@ -1,8 +1,10 @@
 /** Lays out the pages: the shared frame, a chapter, a handout, a guide, the glossary and the references. */
 import { chapterNumber, isAppendix } from '../../grading/loader/chapters.ts';
+import { markupOf } from '../../views/picture/markup.ts';
 import { escaped } from '../../views/picture/svg-text.ts';
 import type { Language } from '../../views/viewer/words.ts';
 import { headOf, type Policy } from '../../web/page/document.ts';
+import { mark } from '../../web/page/mark.ts';
 import { fontStyle } from './assets.ts';
 import { CHALLENGE_LIST, challengePath } from './challenge-paths.ts';
 import type { Rendered } from './markdown.ts';
@@ -112,10 +114,17 @@ export function frame(
   const lists = isHome
     ? [list(words.guides, guides), list(words.backMatter, backMatter)]
     : [list(words.contents, sections), list(words.chapters, [...chapters, ...backMatter]), list(words.guides, guides)];
+  const name = `${markupOf(mark)}<span>${site.home.title}</span>`;
+  const brand = `<a class="home" href="${hrefOf(page, HOME_PAGE)}"${langOf('en', language)}>${name}</a>`;
+  const links = [
+    ...(site.hasChallenges ? [`<a href="${hrefOf(page, CHALLENGE_LIST)}">${words.challenge.all}</a>`] : []),
+    ...(isHome && main.includes('id="course"') ? ['<a href="#course">Labs</a>'] : []),
+    ...(isHome && main.includes('id="chapters"') ? ['<a href="#chapters">Notes</a>'] : []),
+  ];
   const body = `<a class="skip" href="#text">${words.skip}</a>
-<header><a class="home" href="${hrefOf(page, HOME_PAGE)}"${langOf('en', language)}>${site.home.title}</a>
+<header>${isHome ? '' : brand}
 ${site.isForInstructors ? `${INSTRUCTORS_LABEL}${words.edition}</span>` : ''}
-${site.hasChallenges ? `<a href="${hrefOf(page, CHALLENGE_LIST)}">${words.challenge.all}</a>` : ''}
+${links.length === 0 ? '' : `<nav>${links.join(' ')}</nav>`}
 <button type="button" id="search" hidden>${words.search}</button><button type="button" id="theme" hidden>${words.theme}</button></header>
 <div class="columns">
 <main id="text">${main}</main>

@@ -1,12 +1,14 @@
 /** What runs in the site's pages: the labs' and chapters' challenges, and the home page's cluster. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import { errorMessage } from '../../grading/course/errors.ts';
 import type { Manifest } from '../../grading/course/manifest.ts';
 import type { Playground } from '../../grading/course/playground.ts';
 import { CompileError } from '../../grading/loader/course-modules.ts';
 import { loadPlayground, playgroundEntry } from '../../grading/loader/load-playground.ts';
-import { loadLab, playableChallenges } from '../../web/playground/load-lab.ts';
+import type { ChallengeGraph } from '../../web/playground/challenge/game.ts';
+import { graphFile, loadLab, playableChallenges } from '../../web/playground/load-lab.ts';
 import type { PlayableChallenges } from '../../web/playground/page-data.ts';
 import { graphScript, workerScript } from './challenge-paths.ts';
 import { buildChallenges, challengesEntry, loadChallenges } from './chapter-challenges.ts';
@@ -25,6 +27,7 @@ export const labAssets = (lab: string): string => `assets/labs/${lab}`;
 export class Playgrounds {
   private readonly root: string;
   private readonly files = new Once<string, Files>();
+  private readonly shortestWins = new Once<string, number>();
   private clusters = new Once<string, LiveCluster>();
   private chapters = new Once<string, readonly ChapterChallenge[]>();
   private chapterScripts = new Once<string, Files>();
@@ -43,6 +46,16 @@ export class Playgrounds {
   async challengeFiles(lab: Manifest, problems: Problem[]): Promise<Files> {
     const build = () => this.files.get(lab.id, () => challengeFilesOf(lab));
     return (await reporting(playgroundEntry(lab.id), problems, build)) ?? new Map();
+  }
+
+  /** The length of a shortest win, according to the search. Undefined if that fails. */
+  async fewestMoves(lab: Manifest, challenge: string, problems: Problem[]): Promise<number | undefined> {
+    const search = async () => {
+      const file = await graphFile(await loadLab(lab), challenge);
+      const graph: ChallengeGraph = JSON.parse(gunzipSync(file).toString());
+      return graph.fewestMoves;
+    };
+    return reporting(playgroundEntry(lab.id), problems, () => this.shortestWins.get(`${lab.id} ${challenge}`, search));
   }
 
   /** The chapter's own challenges; undefined if they cannot be loaded. It searches nothing. */

@@ -185,7 +185,7 @@ test('a part of a lab and a section link to each other', async () => {
 
 describe('editions', () => {
   const secrets =
-    '<!-- REMARK -->\n\n:::exercise A\nb\n:::answer\nANSWER\n:::definition TERM\n[@raft]\n:::\n:::\n:::\n\n' +
+    '<!-- REMARK -->\n\n:::exercise A\nb\n:::answer\nANSWER\n:::definition JARGON\n[@raft]\n:::\n:::\n:::\n\n' +
     ':::instructor\n## PRIVATE\n:::';
   const files = {
     [notes]: appended(secrets)[notes].replace('summary:', 'release: 2027-03-01\nanswers: 2027-03-15\nsummary:'),
@@ -196,11 +196,11 @@ describe('editions', () => {
   test.each<[Edition, string]>([
     [students('2027-02-28'), ''],
     [students('2027-03-01'), 'suspects 心跳 Acceptor'],
-    [students('2027-03-15'), 'suspects 心跳 Acceptor ANSWER TERM Raft'],
-    [instructors, 'suspects 心跳 Acceptor ANSWER TERM Raft PRIVATE'],
+    [students('2027-03-15'), 'suspects 心跳 Acceptor ANSWER JARGON Raft'],
+    [instructors, 'suspects 心跳 Acceptor ANSWER JARGON Raft PRIVATE'],
   ])('%j has "%s" in its files, and no more', async (edition, found) => {
     const built = await build(files, edition);
-    const words = ['suspects', '心跳', 'Acceptor', 'ANSWER', 'TERM', 'Raft', 'PRIVATE', 'REMARK'];
+    const words = ['suspects', '心跳', 'Acceptor', 'ANSWER', 'JARGON', 'Raft', 'PRIVATE', 'REMARK'];
     expect(built.problems).toEqual([]);
     expect(words.filter((word) => everything(built).includes(word)).join(' ')).toBe(found);
     expect(page(built, '00-first/index.html').includes('11-heartbeats')).toBe(found !== '');
@@ -281,7 +281,7 @@ describe('a challenge', () => {
   test('of an unreleased lab is left out, and so are its files', async () => {
     const built = await build(withChallenge(), { ...students('2027-03-01'), labs: [], editor: 'none' });
     expect(page(built)).toContain('A false alarm');
-    expect(everything(built)).not.toMatch(new RegExp(`${title}|assets/labs/|Start lab`));
+    expect(everything(built)).not.toMatch(new RegExp(`${title}|assets/labs/|Start the first lab`));
   });
 
   test.each([

@@ -19,7 +19,7 @@ import { challengePages, challengeSections } from './challenge-pages.ts';
 import { workerScript } from './challenge-paths.ts';
 import { type Edition, readEdition, type Sources, showsAnswers } from './edition.ts';
 import { type Figures, noFigures } from './figures.ts';
-import { homePage, leadOf, type ShownCluster } from './home.ts';
+import { homePage, type Invitation, leadOf, type ShownCluster } from './home.ts';
 import { CLUSTER_SCRIPT } from './home-cluster.ts';
 import { type BuiltLab, buildLab, editorAssets, workerPaths } from './lab-assets.ts';
 import { labPage } from './lab-page.ts';
@@ -223,7 +223,9 @@ export class SiteBuild {
   private planText(): Step[] {
     const { site } = this;
     return [
-      this.pageStep(site.home, async (page) => homePage(site, page, await this.shownCluster())),
+      this.pageStep(site.home, async (page) =>
+        homePage(site, page, await this.shownCluster(), await this.invitation(page)),
+      ),
       ...site.notes.map((it) => this.pageStep(it, (page) => pages.chapterPage(site, page))),
       ...site.notes.filter(hasSlides).flatMap((it) => this.slidesStep(it) ?? []),
       ...site.handouts.map((it) => this.pageStep(it, (page) => pages.handoutPage(site, page, this.mentionsOf(it.lab)))),
@@ -373,6 +375,17 @@ export class SiteBuild {
       if (cluster !== undefined) return { note, title: cluster.title };
     }
     return undefined;
+  }
+
+  /** Undefined if the home page has no challenge that runs in this edition. */
+  private async invitation(home: pages.Page): Promise<Invitation | undefined> {
+    const [first] = home.challenges;
+    if (first === undefined) return undefined;
+    const [id, title] = first;
+    const playgrounds = await this.playgroundsOf(home);
+    const lab = this.runningLabs().find((it) => playgrounds.get(it.id)?.challenges?.some((each) => each.id === id));
+    const fewestMoves = lab && (await this.shared.playgrounds.fewestMoves(lab, id, this.found));
+    return fewestMoves === undefined ? undefined : { id, title, fewestMoves };
   }
 
   private clusterStep(): Step {

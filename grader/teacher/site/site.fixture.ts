@@ -1,8 +1,9 @@
 /** The course's own site on disk, and Chromium to open it. It has hooks, so only one file per tier may import it. */
-import { mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { gzipSync } from 'node:zlib';
 import type { Browser, BrowserContext, BrowserContextOptions, Page, ViewportSize } from 'playwright-core';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { accessibilityViolations } from '#dev/axe';
@@ -10,6 +11,7 @@ import { launchChromium } from '#dev/chromium';
 import { coursePublisher } from '#dev/course-publisher';
 import { slideFaults } from '#dev/slide-faults.browser';
 import type { Edition } from './edition.ts';
+import { HOME_PAGE } from './pages.ts';
 
 export const edition: Edition = { readers: 'instructors', day: '2027-01-01' };
 export const site = await coursePublisher.build(edition);
@@ -74,9 +76,13 @@ export async function openPrintView(page: Page): Promise<void> {
   await page.waitForSelector('.print-pdf body[aria-busy=false]');
 }
 
-/** A worker starts from a blob, whose bytes came in one of the files. */
-const bytesOf = (urls: readonly string[]) =>
-  urls.filter((url) => !url.startsWith('blob:')).reduce((sum, url) => sum + statSync(fileURLToPath(url)).size, 0);
+/** A worker starts from a blob, whose bytes came in one of the files. Throws for a URL of another site. */
+const filesAt = (urls: readonly string[]) =>
+  [...new Set(urls)].filter((url) => !url.startsWith('blob:')).map((url) => readFileSync(fileURLToPath(url)));
+
+const bytesOf = (urls: readonly string[]) => filesAt(urls).reduce((sum, file) => sum + file.length, 0);
+
+const gzippedBytesOf = (urls: readonly string[]) => filesAt(urls).reduce((sum, file) => sum + gzipSync(file).length, 0);
 
 /** Declares the tests that every page must pass, for some of the `paths`. */
 export function testPages(chosen: readonly string[]): void {
@@ -86,6 +92,12 @@ export function testPages(chosen: readonly string[]): void {
     if (isSlides) await page.waitForSelector('.reveal.ready');
     expect(loaded.join()).toMatch(/\.css/); // a file from the browser's cache must count too
     if (String(site.files.get(path)).includes('class="challenge-page"')) await page.waitForSelector('[data-move]');
+    if (path === HOME_PAGE) await page.waitForSelector('[data-move]');
+    if (path === HOME_PAGE || path.startsWith('challenges/')) {
+      await page.evaluate(() => document.fonts.ready.then(() => {}));
+      expect(loaded.join()).toContain('recursive.woff2');
+      expect(gzippedBytesOf(loaded), 'all that loads before the first move').toBeLessThanOrEqual(300_000);
+    }
     // A challenge's own page shows its text first, and then loads the worker that plays it.
     const isWorker = (url: string) => path.startsWith('challenges/') && url.endsWith('/challenges.js');
     expect(bytesOf(loaded.filter((url) => !url.endsWith('.woff2') && !isWorker(url)))).toBeLessThanOrEqual(300_000);

@@ -54,6 +54,14 @@ const Original = record({
   release: Day,
   answers: Day,
   slides: Type.Optional(Type.String({ enum: ['none'], description: 'none, for a page without slides' })),
+  // These three place the chapter on the home page's map.
+  label: Type.Optional(Text),
+  route: Type.Optional(Text),
+  needs: Type.Optional(
+    Type.Array(Type.String({ pattern: '^[0-9]{2}[a-z]?$', description: "a chapter's number, such as 05 or 06b" }), {
+      description: "a list of chapters' numbers, such as [00b, 05]",
+    }),
+  ),
 });
 const Translation = record({ summary: Text, original: Text });
 type FrontMatter = Static<typeof Original> & Static<typeof Translation>;

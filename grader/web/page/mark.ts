@@ -2,10 +2,10 @@
 import { markupOf, type Shape, SVG_NAMESPACE, shape } from '../../views/picture/markup.ts';
 
 const staircase = (x: number, y: number, colour: string): Shape =>
-  shape('path', { d: `M${x} ${y}h7v-7h7v-7h6`, style: `fill:none;stroke:${colour};stroke-width:3.4` });
+  shape('path', { d: `M${x} ${y}h7v-7h7v-7h4.5`, style: `fill:none;stroke:${colour};stroke-width:3.4` });
 
 /** In a square of 24 units. */
-const staircases = (upper: string, lower: string): Shape[] => [staircase(0, 16.5, upper), staircase(4, 21.5, lower)];
+const staircases = (upper: string, lower: string): Shape[] => [staircase(0, 16, upper), staircase(5.5, 21.5, lower)];
 
 /** For a page that includes `viewer.css`; its size follows the text's. Show it with `markupOf` or `svgElement`. */
 export const mark: Shape = shape(

@@ -42,7 +42,9 @@ test('a term has at most one leader, and a majority that is left alone elects on
     expect(leaders).toHaveLength(1);
     run.advance(500);
     expect(leadersOf(run)).toEqual(leaders);
-    expect(cluster.describe(run.running)).toContain(`${leaders[0]?.id} is the leader of term ${leaders[0]?.term}.`);
+    expect(run.description).toMatch(
+      new RegExp(`${leaders[0]?.id} (is the leader of term ${leaders[0]?.term}|took over)`),
+    );
   });
   fc.assert(property);
 });
@@ -62,6 +64,19 @@ test('servers that crash all the time still vote only once in a term', () => {
     }
   });
   expect(() => fc.assert(property, { numRuns: 20 })).not.toThrow();
+});
+
+test('the sentence says who took over, until the crashed leader is back', () => {
+  const run = new ClusterRun(cluster);
+  const old = leadersOf(run)[0]?.id ?? '';
+  run.toggle(old);
+  run.advance(1000);
+  const next = leadersOf(run)[0]?.id;
+  expect(run.description).toContain(`You crashed ${old}, and ${next} took over.`);
+  const disk = run.scene.nodes.find(({ id }) => id === old)?.fields.map(({ disk }) => disk);
+  expect(disk).toEqual([{ kind: 'term', number: 1 }, old]);
+  run.toggle(old);
+  expect(run.description).toContain(`${next} is the leader`);
 });
 
 test('a visitor finds a leader, and after three hours it still leads', () => {

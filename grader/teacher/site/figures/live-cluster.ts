@@ -5,11 +5,13 @@ import { LiveBackend } from '../../../engine/simulator/live-backend.ts';
 import { FOREVER_MS, ManualWorld } from '../../../engine/simulator/manual-world.ts';
 import { blind } from '../../../engine/simulator/observer.ts';
 import type { NetworkPlan, WorldPlan } from '../../../engine/simulator/plan.ts';
-import type { Ref } from '../../../engine/trace/events.ts';
+import { RunState } from '../../../engine/simulator/run-state.ts';
+import { nodeStatesOf, phraseOf } from '../../../engine/trace/describe-stage.ts';
+import type { TraceEvent } from '../../../engine/trace/events.ts';
+import type { StageDescription } from '../../../engine/trace/stage.ts';
 import { compileProtocol } from '../../../grading/course/compile-protocol.ts';
 import { boundsOf } from '../../../grading/course/make-world.ts';
-import type { Mark } from '../../../web/playground/frame.ts';
-import type { Scene } from '../../../web/playground/scene.ts';
+import type { Scene } from '../../../web/stage/scene.ts';
 import { ownProgram, type Roles } from './own-program.ts';
 
 export interface RunningNode<Status> {
@@ -29,35 +31,37 @@ export interface LiveCluster<Status = Json> {
   readonly msPerSecond: number;
   /** How long the cluster has been running when the visitor arrives. */
   readonly startMs: number;
-  /** Message type → how it is drawn. Other types are not drawn. */
-  readonly marks: { readonly [type: string]: Mark };
-  /** How a node that is up looks. */
-  readonly draw: (status: Status) => Omit<Scene['picture']['rows'][number], 'node'>;
-  /** What is happening, in at most two short sentences. `running`: the nodes that are up. */
-  readonly describe: (running: readonly RunningNode<Status>[]) => string;
+  /** The words for its roles, fields and messages. Default: the stage shows them as they are. */
+  readonly stage?: StageDescription;
+  /**
+   * What is happening, in at most two short sentences. `running`: the nodes that are up. `crashed`: those that the
+   * visitor has crashed, each with the last status that it had.
+   */
+  readonly describe: (running: readonly RunningNode<Status>[], crashed: readonly RunningNode<Status>[]) => string;
 }
 
-/** Unlike the playground's session, it records no events, so it can run for hours. */
+/** Unlike the playground's session, it cannot be rewound and keeps no events, so it can run for hours. */
 export class ClusterRun<Status = Json> {
   readonly cluster: LiveCluster<Status>;
   /** In µs. */
   now = 0;
   private readonly world: ManualWorld;
-  /** Each message in flight → when it was sent. */
-  private sentAt = new Map<Ref, number>();
+  private readonly state: RunState;
 
   constructor(cluster: LiveCluster<Status>, seed = 1) {
     const { roles, nodes, delay, startMs } = cluster;
     const { protocol, live } = ownProgram(roles);
+    const state = new RunState(nodes);
     const setup = {
       plan: { nodes, network: { delay }, until: FOREVER_MS, eventsMax: Number.POSITIVE_INFINITY },
       seed,
       backend: new LiveBackend(live),
       protocol: compileProtocol(protocol),
       bounds: boundsOf({}),
-      observer: blind,
+      observer: { ...blind, event: (event: TraceEvent) => state.add(event) },
     };
     this.cluster = cluster;
+    this.state = state;
     this.world = new ManualWorld(setup, []);
     this.world.begin();
     this.advance(startMs);
@@ -67,10 +71,7 @@ export class ClusterRun<Status = Json> {
   advance(ms: number): void {
     const { world } = this;
     this.now += toMicros(ms);
-    while (world.outcome === undefined && world.nextAt <= this.now) {
-      world.advance();
-      this.sentAt = new Map(world.inFlight().map(({ sent }) => [sent, this.sentAt.get(sent) ?? world.now]));
-    }
+    while (world.outcome === undefined && world.nextAt <= this.now) world.advance();
     if (world.outcome !== undefined) throw new Error(`The cluster has stopped: ${JSON.stringify(world.outcome)}`);
   }
 
@@ -82,26 +83,34 @@ export class ClusterRun<Status = Json> {
   }
 
   get running(): RunningNode<Status>[] {
-    // The author says which status the program has.
-    return this.world.states.filter(({ up }) => up).map(({ id, status }) => ({ id, status: status as Status }));
+    return this.nodesWhere(true);
   }
 
+  get description(): string {
+    return this.cluster.describe(this.running, this.nodesWhere(false));
+  }
+
+  /** Without moves. */
   get scene(): Scene {
-    const { world, cluster } = this;
-    const nodes = world.states.map(({ id, up, timers }) => ({
-      id,
-      isUp: up,
-      hasStarted: true,
-      isPaused: false,
-      waiting: 0,
-      timers: [...timers].map(([name, { ms, time }]) => ({ name, ms, due: time })),
-    }));
-    const messages = world.inFlight().flatMap(({ from, to, type, sent, arrives }) => {
-      const mark = cluster.marks[type];
-      const left = this.sentAt.get(sent) ?? this.now;
-      return mark === undefined ? [] : { key: `${sent} ${to}`, from, to, left, arrives, mark, text: type };
+    const { world, now } = this;
+    const { stage } = this.cluster;
+    const nodes = nodeStatesOf(this.state.nodes, stage).map((node) => {
+      const timers = [...(world.states.find(({ id }) => id === node.id)?.timers ?? [])];
+      const [timer] = timers.map(([name, { ms, time }]) => ({ name, ms, due: time })).sort((a, b) => a.due - b.due);
+      return { ...node, timer };
     });
-    const rows = this.running.map(({ id, status }) => ({ node: id, ...cluster.draw(status) }));
-    return { layout: 'ring', cuts: [], nodes, messages, picture: { rows } };
+    const messages = world.inFlight().map(({ from, to, sent, message }) => ({
+      key: `${sent} ${to}`,
+      from,
+      to,
+      phrase: phraseOf(message, stage),
+      raw: JSON.stringify(message),
+    }));
+    return { layout: 'ring', cuts: [], nodes, messages, now, motion: 'forward' };
+  }
+
+  private nodesWhere(isUp: boolean): RunningNode<Status>[] {
+    // The author says which status the program has.
+    return this.state.nodes.flatMap((it) => (it.isUp === isUp ? { id: it.node, status: it.status as Status } : []));
   }
 }

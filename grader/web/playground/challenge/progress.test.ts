@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ChallengeProgress } from './progress.ts';
 
-const empty = { moves: [], best: undefined };
+const empty = { moves: [], best: undefined, isFixed: false };
 
 test('a record has the last game and the shortest win, of one challenge on one site', () => {
   const game = fc.record({ moves: fc.array(fc.string()), isWon: fc.boolean() });
@@ -13,7 +13,7 @@ test('a record has the last game and the shortest win, of one challenge on one s
     const tabs = [open(), open()];
     for (const [place, { moves, isWon }] of games.entries()) expect(tabs[place % 2]?.save(moves, isWon)).toBe(true);
     const [shortest] = games.filter(({ isWon }) => isWon).sort((a, b) => a.moves.length - b.moves.length);
-    expect(open().read()).toEqual({ moves: games.at(-1)?.moves, best: shortest?.moves });
+    expect(open().read()).toEqual({ moves: games.at(-1)?.moves, best: shortest?.moves, isFixed: false });
     expect([open('/b/').read(), open('/a/', 'block').read()]).toEqual([empty, empty]);
   });
   fc.assert(property);

@@ -5,6 +5,8 @@ export interface ChallengeRecord {
   readonly moves: readonly string[];
   /** The shortest win so far. Its moves are kept so that it can be checked after the challenge has changed. */
   readonly best: readonly string[] | undefined;
+  /** Whether a fix of its flawed lines has passed all checks. */
+  readonly isFixed: boolean;
 }
 
 interface Storage {
@@ -30,18 +32,18 @@ export class ChallengeProgress {
   /** A record that is missing or unreadable counts as empty. */
   read(): ChallengeRecord {
     try {
-      const { moves, best } = JSON.parse(this.storage().getItem(this.key) ?? '{}');
-      return { moves: movesIn(moves) ?? [], best: movesIn(best) };
+      const { moves, best, isFixed } = JSON.parse(this.storage().getItem(this.key) ?? '{}');
+      return { moves: movesIn(moves) ?? [], best: movesIn(best), isFixed: isFixed === true };
     } catch {
-      return { moves: [], best: undefined };
+      return { moves: [], best: undefined, isFixed: false };
     }
   }
 
   /** Returns false if the browser refuses. It reads the record again, because another tab may have won meanwhile. */
   save(moves: readonly string[], isWon: boolean): boolean {
-    const { best } = this.read();
+    const { best, isFixed } = this.read();
     const isBest = isWon && (best === undefined || moves.length < best.length);
-    return this.write({ moves, best: isBest ? moves : best });
+    return this.write({ moves, best: isBest ? moves : best, isFixed });
   }
 
   forgetWin(): void {
