@@ -157,6 +157,7 @@ const giveUp: Challenge = {
   fix:
     'Voting yes gives up the right to abort. The participant must keep asking until it learns the decision, however ' +
     'long that takes.',
+  nodes: oneTransfer.nodes.map((node) => ({ ...node, options: { ...Object(node.options), work: transfer(10) } })),
   step: 'B8',
   repair: {
     runsOn: 'every participant',

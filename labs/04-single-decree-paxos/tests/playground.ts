@@ -159,8 +159,9 @@ const noDuel = property<{ readonly promised: { [acceptor: NodeId]: number }; los
 
 /** Each proposer talks to just two of the three acceptors, which keeps the search small. */
 const withBareMajorities = agents({ proposers: 2 }).map((agent) => {
-  const acceptors = { p1: ['a1', 'a2'], p2: ['a2', 'a3'] }[agent.id];
-  return acceptors ? { ...agent, options: { ...(agent.options as PaxosOptions), acceptors } } : agent;
+  const options = agent.options as PaxosOptions;
+  const acceptors = { p1: ['a1', 'a2'], p2: ['a2', 'a3'] }[agent.id] ?? options.acceptors;
+  return { ...agent, options: { ...options, acceptors, numberOf: { p1: 2, p2: 3 } } };
 });
 
 const rivals = {

@@ -9,7 +9,7 @@ import {
   type RequestButton,
   timersUpTo,
 } from '#course';
-import { elections, firstLeader } from '../../shared/raft/tests/challenges.ts';
+import { elections, firstLeader, withCandidates } from '../../shared/raft/tests/challenges.ts';
 import { commits, nothingIsLost, put, read, readReturnsWrite } from './challenges.ts';
 import * as raft from './index.ts';
 
@@ -157,7 +157,7 @@ const loseAnEntry: Challenge = {
   },
   protocol: raft.protocol,
   goal: nothingIsLost,
-  nodes: servers([[1, 2], [1], [1, 3]], { maxEntries: 1 }),
+  nodes: withCandidates(['s1', 's3'], servers([[1, 2], [1], [1, 3]], { maxEntries: 1 })),
   network: 'set',
   partition: [['s1'], ['s3']],
   prunes: [elections({ s1: 5, s3: 5 })],
@@ -199,7 +199,7 @@ const commitByReading: Challenge = {
   },
   protocol: raft.protocol,
   goal: nothingIsLost,
-  nodes: servers([[], [], []]),
+  nodes: withCandidates(['s1', 's2'], servers([[], [], []])),
   network: 'multiset',
   partition: [['s1'], ['s3']],
   opening: firstLeader('s2'),

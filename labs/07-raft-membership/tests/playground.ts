@@ -10,7 +10,7 @@ import {
 } from '#course';
 import { commits } from '../../06-raft-replication/tests/challenges.ts';
 import { pace, putX, timesOf } from '../../06-raft-replication/tests/playground.ts';
-import { elections } from '../../shared/raft/tests/challenges.ts';
+import { elections, withCandidates } from '../../shared/raft/tests/challenges.ts';
 import * as raft from './index.ts';
 
 const { milestone } = typed<raft.MembershipTypes>();
@@ -123,6 +123,11 @@ const worlds: PlaygroundWorld[] = [
 
 // ── A challenge: the flaw that Ongaro announced in 2015 ─────────────────────────────────────────────────────────────
 
+const shrinking = machines('s1 s2 s3 s4', raft.configuration('s1 s2 s3 s4'), {
+  all: { term: 1 },
+  s1: { term: 2, log: [raft.change(1, 's1 s3 s4')] },
+});
+
 const splitTheCluster: Challenge = {
   id: 'split-the-cluster',
   title: 'Split the cluster',
@@ -159,10 +164,7 @@ const splitTheCluster: Challenge = {
   },
   protocol: raft.protocol,
   goal: raft.quorumsOverlap,
-  nodes: machines('s1 s2 s3 s4', raft.configuration('s1 s2 s3 s4'), {
-    all: { term: 1 },
-    s1: { term: 2, log: [raft.change(1, 's1 s3 s4')] },
-  }),
+  nodes: withCandidates(['s1', 's2'], shrinking),
   network: 'set',
   partition: [['s1'], ['s2', 's3']],
   requests: [{ at: 0, node: 's2', request: raft.remove(1, 's1') }],
@@ -213,7 +215,14 @@ const smallQuorum: Challenge = {
   prunes: [elections({ s1: 3, s2: 2 })],
 };
 
-const growing = { log: [raft.change(1, 's1 s2 s3 + s1 s2 s3 s4 s5')] };
+const joint = { log: [raft.change(1, 's1 s2 s3 + s1 s2 s3 s4 s5')] };
+const growing = machines('s1 s2 s3 s4 s5', raft.configuration('s1 s2 s3', 's4 s5'), {
+  all: { term: 1 },
+  s1: joint,
+  s3: { term: 2 },
+  s4: joint,
+  s5: joint,
+});
 
 const splitWhileGrowing: Challenge = {
   id: 'split-while-growing',
@@ -251,13 +260,7 @@ const splitWhileGrowing: Challenge = {
   },
   protocol: raft.protocol,
   goal: raft.quorumsOverlap,
-  nodes: machines('s1 s2 s3 s4 s5', raft.configuration('s1 s2 s3', 's4 s5'), {
-    all: { term: 1 },
-    s1: growing,
-    s3: { term: 2 },
-    s4: growing,
-    s5: growing,
-  }),
+  nodes: withCandidates(['s1', 's3'], growing),
   network: 'multiset',
   partition: [['s1', 's4', 's5'], ['s3']],
   prunes: [timersUpTo({ s1: 1, s3: 1 })],

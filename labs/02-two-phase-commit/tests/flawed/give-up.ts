@@ -1,6 +1,7 @@
 /**
- * The program of the challenge `give-up`. It is no solution to part B: it knows only the transaction t1, a participant
- * always votes yes, nothing is acknowledged or sent again, and nobody recovers from a crash.
+ * The program of the challenge `give-up`. It is no solution to part B: it knows only the transaction t1, whose `work`
+ * the challenge tells every node in advance. A participant always votes yes, nothing is acknowledged or sent again, and
+ * nobody recovers from a crash.
  */
 import { Node, type NodeId } from '#contract';
 import type {
@@ -16,11 +17,14 @@ import type {
   ParticipantStatus,
 } from '../../messages.ts';
 
+type Add = Extract<Op, { type: 'add' }>;
+type Options = CommitOptions & { readonly work: { readonly [participant: NodeId]: [Add] } };
+
 const tx = 't1';
 const TIMEOUT_MS = 100;
 const DECIDED = { commit: 'committed', abort: 'aborted' } as const;
 
-export class Coordinator extends Node<CommitMessage, CoordinatorRequest, CoordinatorOutput, CommitOptions> {
+export class Coordinator extends Node<CommitMessage, CoordinatorRequest, CoordinatorOutput, Options> {
   /** The participants whose votes are missing, or null before the transaction begins. */
   private missing: NodeId[] | null = null;
   private outcome: Outcome | null = null;
@@ -30,7 +34,8 @@ export class Coordinator extends Node<CommitMessage, CoordinatorRequest, Coordin
     return { tx: { [tx]: this.outcome === null ? 'collecting' : DECIDED[this.outcome] } };
   }
 
-  override onRequest({ work }: CoordinatorRequest) {
+  override onRequest() {
+    const { work } = this.options;
     const writers = Object.keys(work);
     this.missing = writers;
     for (const [to, ops] of Object.entries(work)) this.send(to, { type: 'prepare', tx, work: ops, writers });
@@ -58,9 +63,9 @@ export class Coordinator extends Node<CommitMessage, CoordinatorRequest, Coordin
   }
 }
 
-export class Participant extends Node<CommitMessage, ParticipantRequest, ParticipantOutput, CommitOptions> {
+export class Participant extends Node<CommitMessage, ParticipantRequest, ParticipantOutput, Options> {
   /** The one change that it has voted for. */
-  private change: Extract<Op, { type: 'add' }> | null = null;
+  private change: Add | null = null;
   private outcome: Outcome | null = null;
   private hasAsked = false;
 
@@ -74,13 +79,13 @@ export class Participant extends Node<CommitMessage, ParticipantRequest, Partici
   }
 
   override onMessage(_from: NodeId, message: CommitMessage) {
-    if (message.type === 'prepare') this.vote(message.work);
+    if (message.type === 'prepare') this.voteYes();
     if ('outcome' in message && message.outcome !== 'uncertain') this.decide(message.outcome);
   }
 
-  private vote([op]: Op[]) {
-    if (this.change !== null || op?.type !== 'add') return;
-    this.change = op;
+  private voteYes() {
+    if (this.change !== null) return;
+    this.change = this.options.work[this.self]?.[0] ?? null;
     this.storage.log('tx').append({ kind: 'prepared', tx });
     this.send(this.options.coordinator, { type: 'vote', tx, vote: 'yes', read: {} });
     this.setTimer(tx, TIMEOUT_MS);

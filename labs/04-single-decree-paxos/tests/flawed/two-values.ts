@@ -1,7 +1,7 @@
 /**
  * The program of the challenge `two-values`. It is no solution to the lab: there are no learners, and each of the two
- * proposers makes one attempt, with a fixed number, for which it needs every acceptor that it knows. That is also why
- * an acceptor can refuse any proposal but the one that it has last promised.
+ * proposers makes one attempt, with a number that the challenge gives it and that everybody knows. It needs every
+ * acceptor that it asks, so an acceptor can ignore any proposal that it has not promised.
  */
 import { Node, type NodeId } from '#contract';
 import type {
@@ -13,7 +13,9 @@ import type {
   ProposerStatus,
 } from '../../messages.ts';
 
-export class Acceptor extends Node<Message, null, never, PaxosOptions> {
+type Options = PaxosOptions & { readonly numberOf: { readonly [proposer: NodeId]: number } };
+
+export class Acceptor extends Node<Message, null, never, Options> {
   private promised = 0;
   private accepted: Proposal | null = null;
 
@@ -22,8 +24,7 @@ export class Acceptor extends Node<Message, null, never, PaxosOptions> {
   }
 
   override onMessage(from: NodeId, message: Message) {
-    if (message.type !== 'prepare' && message.type !== 'accept') return;
-    const { n } = message;
+    const n = this.options.numberOf[from] ?? 0;
     if (message.type === 'prepare' && n > this.promised) {
       this.promised = n;
       this.reply(from, { type: 'promise', n, accepted: this.accepted });
@@ -62,8 +63,8 @@ export class Acceptor extends Node<Message, null, never, PaxosOptions> {
   }
 }
 
-export class Proposer extends Node<Message, ProposerRequest, never, PaxosOptions> {
-  private readonly n = this.self === 'p1' ? 2 : 3;
+export class Proposer extends Node<Message, ProposerRequest, never, Options> {
+  private readonly n = this.options.numberOf[this.self] ?? 0;
   private phase: ProposerStatus['phase'] = 'idle';
   private value = '';
   /** The acceptors whose promises are missing. */

@@ -1,8 +1,12 @@
-/** Prunes and openings for the challenges of the Raft labs. */
-import { type NodeId, typed } from '#course';
+/** Nodes, prunes and openings for the challenges of the Raft labs. */
+import { type NodeId, type NodePlan, typed } from '#course';
 import type { RaftTypes } from './index.ts';
 
 const { prune } = typed<RaftTypes>();
+
+/** For the program in `flawed/small-raft.ts`, in which only these servers have an election timer. */
+export const withCandidates = (candidates: readonly NodeId[], nodes: readonly NodePlan[]): NodePlan[] =>
+  nodes.map((node) => ({ ...node, options: { ...Object(node.options), candidates } }));
 
 /** Ends a challenge's path when a server stands for a term after its `last`, or has no `last` and stands at all. */
 export const elections = (last: { readonly [candidate: NodeId]: number }) =>

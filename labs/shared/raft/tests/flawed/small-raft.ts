@@ -1,7 +1,7 @@
 /**
- * Just enough of Raft for the challenges of labs 06 and 07. It is no solution to any lab: a leader sends no heartbeats
- * and never sends anything twice, no timer is ever postponed, and nothing is applied. There is no consistency check
- * either. Instead, each new leader sends its whole log, from index 1.
+ * Just enough of Raft for the challenges of labs 06 and 07. It is no solution to any lab: only the `candidates` that a
+ * challenge names have a timer, there are no heartbeats or retries, followers never learn what is committed, and
+ * nothing is applied. There is no consistency check either: each new leader sends its whole log, from index 1.
  */
 import { Node, type NodeId } from '#contract';
 import type {
@@ -16,11 +16,13 @@ import type {
   Role,
 } from '../../messages.ts';
 
+const TIMEOUT_MS = 150;
+
 export class SmallRaft<Request, Output, Options extends ReplicationOptions = ReplicationOptions> extends Node<
   RaftMessage,
   Request,
   Output,
-  Options
+  Options & { readonly candidates: readonly NodeId[] }
 > {
   protected role: Role = 'follower';
   protected commitIndex = 0;
@@ -70,7 +72,7 @@ export class SmallRaft<Request, Output, Options extends ReplicationOptions = Rep
   // ── Events ────────────────────────────────────────────────────────────────────────────────────────────────────────
 
   override onStart() {
-    this.setTimer('election', this.options.electionTimeoutMin);
+    this.awaitElection();
   }
 
   override onTimer() {
@@ -108,7 +110,11 @@ export class SmallRaft<Request, Output, Options extends ReplicationOptions = Rep
     this.votes = [];
     this.sent = {};
     this.stored = {};
-    this.setTimer('election', this.options.electionTimeoutMin);
+    this.awaitElection();
+  }
+
+  private awaitElection() {
+    if (this.options.candidates.includes(this.self)) this.setTimer('election', TIMEOUT_MS);
   }
 
   private onRequestVote(candidate: NodeId, { term, lastLogIndex, lastLogTerm }: RequestVote) {
@@ -157,16 +163,16 @@ export class SmallRaft<Request, Output, Options extends ReplicationOptions = Rep
   }
 
   protected sendEntries(follower: NodeId) {
-    const { term, round, commitIndex: leaderCommit } = this;
+    const { term, round } = this;
     const prevLogIndex = this.stored[follower] ?? 0;
     const prevLogTerm = this.termAt(prevLogIndex);
     const length = Math.min(this.options.maxEntries, this.log.length - prevLogIndex);
     const entries = Array.from({ length }, (_, i) => this.log.read(prevLogIndex + 1 + i) as Entry);
     this.sent[follower] = prevLogIndex + length;
-    this.send(follower, { type: 'appendEntries', term, prevLogIndex, prevLogTerm, entries, leaderCommit, round });
+    this.send(follower, { type: 'appendEntries', term, prevLogIndex, prevLogTerm, entries, leaderCommit: 0, round });
   }
 
-  private onEntries(leader: NodeId, { term, prevLogIndex, entries, leaderCommit, round }: AppendEntries) {
+  private onEntries(leader: NodeId, { term, prevLogIndex, entries, round }: AppendEntries) {
     this.role = 'follower';
     this.leader = leader;
     if (entries.some((entry, i) => entry.term !== this.termAt(prevLogIndex + 1 + i))) {
@@ -174,7 +180,6 @@ export class SmallRaft<Request, Output, Options extends ReplicationOptions = Rep
       for (const entry of entries) this.log.append(entry);
     }
     const matchIndex = prevLogIndex + entries.length;
-    this.commitUpTo(Math.min(leaderCommit, matchIndex));
     this.send(leader, { type: 'appendReply', term, success: true, round, matchIndex });
   }
 
