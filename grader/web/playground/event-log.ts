@@ -8,8 +8,8 @@ import { isIdleEvent } from '../../engine/trace/idle.ts';
 import type { StageDescription } from '../../engine/trace/stage.ts';
 import type { Composite } from '../../engine/trace/values.ts';
 import type { Tracer, Tracing } from '../../engine/tracer/tracer.ts';
+import { sentenceOf } from '../stage/event-sentence.ts';
 import { EVENTS_MAX, type FrameEvent } from './frame.ts';
-import { sentenceOf } from './sentences.ts';
 
 export type TracerOf = (tracing: Omit<Tracing, 'files'>) => Tracer;
 

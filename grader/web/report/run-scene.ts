@@ -1,12 +1,13 @@
 /** A moment of a report's run, as a scene. */
 import type { Json, NodeId } from '#contract';
 import { phraseOf } from '../../engine/trace/describe-stage.ts';
-import type { Ref, TraceEvent } from '../../engine/trace/events.ts';
+import { type Ref, sentOf, type TraceEvent } from '../../engine/trace/events.ts';
 import type { NodeState } from '../../engine/trace/stage.ts';
 import { cutLinks, messagesInFlight, messagesLostIn } from '../../engine/trace/traffic.ts';
 import type { Counterexample } from '../../grading/judge/report.ts';
 import type { Run } from '../../views/reports/event-filter.ts';
 import { blameOf } from '../stage/blame.ts';
+import { sentenceOf } from '../stage/event-sentence.ts';
 import { blamedEnvelopes, envelopesOf } from '../stage/run-messages.ts';
 import type { Scene } from '../stage/scene.ts';
 
@@ -26,6 +27,12 @@ export function failureEvent({ events, facts, wait }: Counterexample): number {
 /** The counterexample, if it has failed by this event. */
 export const failureAt = (run: Run, { n }: TraceEvent): Counterexample | undefined =>
   'because' in run && n >= failureEvent(run) ? run : undefined;
+
+export function sentenceAbout({ stage }: Run, event: TraceEvent): string {
+  const ref = sentOf(event);
+  const phrase = stage?.phrases.find(({ sent }) => ref !== undefined && sent.includes(ref))?.phrase;
+  return sentenceOf(event, { message: () => phrase });
+}
 
 /** Undefined unless the event `isStaged`. */
 export function sceneAfter(run: Run, event: TraceEvent): Scene | undefined {

@@ -1,7 +1,6 @@
 /** The Run pane: filters, the space-time diagram or the stage, and the details of the chosen event. */
 import { html, nothing } from 'lit-html';
 import { live } from 'lit-html/directives/live.js';
-import { describeFact } from '../../engine/trace/describe.ts';
 import type { TraceEvent } from '../../engine/trace/events.ts';
 import type { SourceLine } from '../../engine/trace/provenance.ts';
 import type { Counterexample } from '../../grading/judge/report.ts';
@@ -18,7 +17,7 @@ import type { Scene } from '../stage/scene.ts';
 import { stage } from '../stage/stage.browser.ts';
 import { bannerOf } from '../stage/violation.ts';
 import { eventAccount, fieldsAfter, marksOf, stateAfter } from './event-details.browser.ts';
-import { failureAt, failureEvent, sceneAfter } from './run-scene.ts';
+import { failureAt, failureEvent, sceneAfter, sentenceAbout } from './run-scene.ts';
 import { checkedMarks, checkedPlace, ErrorBoundary, type GoTo, type LinkContext } from './words.browser.ts';
 
 const scopeWords: Record<Scope, readonly [name: string, meaning: string]> = {
@@ -371,7 +370,7 @@ function stageAfter({ run, motion }: Reading, event: TraceEvent) {
   const scene = sceneAfter(run, event);
   const failure = failureAt(run, event);
   // The account below says the same to a screen reader.
-  const sentence = html`<p class="run-sentence" aria-hidden="true"><b>#${event.n}</b> ${describeFact(event, 0)}</p>`;
+  const sentence = html`<p class="run-sentence" aria-hidden="true"><b>#${event.n}</b> ${sentenceAbout(run, event)}</p>`;
   const missing = html`<p class="empty">This run is long, so the stage has only its first and its last events.</p>`;
   return html`<div class="run-stage">
     ${failure ? banner(bannerOf(failure)) : sentence}<div class="room">${scene ? stage({ ...scene, motion }) : missing}</div>

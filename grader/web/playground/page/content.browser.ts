@@ -19,7 +19,7 @@ export function playgroundContent(player: Player) {
   const inputs = [frame, player.node, player.isClockRunning, player.tab, player.isPanelOpen];
   return html`<div class="play-area" aria-busy=${player.isOpening}>
       <div class="play-main">
-        ${verdict(player, frame)}${failureBanner(frame) ?? headline(player, frame)}
+        ${verdict(player, frame)}${failureBanner(frame) ?? headline(player)}
         <div class="play-stage">${stage(sceneOf(player, frame), optionsOf(player))}</div>
       </div>
       ${noticeOf(player, frame)}${guard(inputs, () => sidePanel(player, frame))}
@@ -28,14 +28,8 @@ export function playgroundContent(player: Player) {
 }
 
 /** A screen reader would never catch up with a run that is playing, so it is told only about single steps. */
-function headline(player: Player, frame: Frame) {
-  const { isClockRunning, news, hasRandomFaults } = player;
-  const playing = hasRandomFaults
-    ? 'Your program is running, and faults will strike at random.'
-    : 'The run is playing.';
-  const text = isClockRunning ? (news?.text ?? playing) : (frame.latest?.sentence ?? 'Nothing has happened yet.');
-  return html`<p class="play-sentence" role="status" aria-live=${isClockRunning ? 'off' : 'polite'}>${text}</p>`;
-}
+const headline = ({ isClockRunning, sentence }: Player) =>
+  html`<p class="play-sentence" role="status" aria-live=${isClockRunning ? 'off' : 'polite'}>${sentence}</p>`;
 
 /** The element is always there, so that a screen reader announces its changes. */
 function noticeOf(player: Player, { messages, messageCount }: Frame) {

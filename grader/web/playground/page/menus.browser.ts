@@ -11,12 +11,14 @@ import { button, keyHint } from './widgets.browser.ts';
 function moveButton(player: Player, { label, moves, key }: Offer) {
   const reason = player.restrictionOn(moves)?.reason;
   return html`<button type="button" @click=${() => player.act(...moves)} aria-keyshortcuts=${ifDefined(key)}
-    ?disabled=${moves.length === 0} aria-disabled=${reason === undefined ? nothing : 'true'} title=${ifDefined(reason)}
+    aria-disabled=${reason === undefined ? nothing : 'true'} title=${ifDefined(reason)}
     >${label}${keyHint(key)}</button>`;
 }
 
-const row = (player: Player, offers: readonly Offer[]) =>
-  offers.length === 0 ? nothing : html`<div class="choices">${offers.map((it) => moveButton(player, it))}</div>`;
+function row(player: Player, offers: readonly Offer[]) {
+  const buttons = offers.filter(({ moves }) => moves.length > 0).map((it) => moveButton(player, it));
+  return buttons.length === 0 ? nothing : html`<div class="choices">${buttons}</div>`;
+}
 
 export function nodeMenu(player: Player, frame: Frame, node: FrameNode) {
   const { power, pause, links, requests, timers } = nodeOffers(frame, node);

@@ -7,9 +7,9 @@ import type { PageProgram } from '../inputs.ts';
 import type { Menu } from '../lab.ts';
 import { type Press, restrictionOn } from '../move-names.ts';
 import { messageNamed } from '../moves.ts';
+import { type News, newsBetween } from '../news.ts';
 import type { Command } from '../page-data.ts';
 import { movesOfTurn, turnLength } from '../random-faults.ts';
-import { newsBetween } from '../sentences.ts';
 import { Simulator } from './simulator.browser.ts';
 
 export interface PlaygroundOptions {
@@ -67,8 +67,6 @@ export class Player {
   speed = 1;
   /** Requests and faults happen by themselves, until the user makes a move. */
   hasRandomFaults = false;
-  /** The last notable thing that has happened while the run was playing. `at`: real time, in ms. */
-  news: { readonly text: string; readonly at: number } | undefined;
   /** Which way the run has moved to get to the frame. Undefined after a jump. */
   motion: 'forward' | 'backward' | undefined;
   /** The keys of the messages that were dropped on the way. */
@@ -96,6 +94,8 @@ export class Player {
   private latest: Command | undefined;
   /** The next turn of the random faults. Undefined after a jump in time, until the clock runs again. */
   private turn: number | undefined;
+  /** The last notable thing that has happened, and the frame that first showed it. `at`: real time, in ms. */
+  private news: (News & { readonly frame: Frame; readonly at: number }) | undefined;
   private pending = 0;
   private opening = 0;
   private isWaitingForProgram = false;
@@ -114,6 +114,14 @@ export class Player {
   set notice(text: string) {
     this.noticeText = text;
     this.refused = undefined;
+  }
+
+  /** What to say above the stage. While the clock runs, a sentence stays for long enough to be read. */
+  get sentence(): string {
+    const { frame, news, isClockRunning } = this;
+    if (news !== undefined && (isClockRunning || (news.isMajor && news.frame === frame))) return news.text;
+    if (this.hasRandomFaults && isClockRunning) return 'Your program is running. Faults will strike at random.';
+    return frame?.latest?.sentence ?? 'Nothing has happened yet.';
   }
 
   get isOpening(): boolean {
@@ -353,10 +361,12 @@ export class Player {
   }
 
   private noteNews(before: Frame, frame: Frame): void {
-    const news = newsBetween(before, frame);
+    // Someone who watches for faults does not care about every heartbeat.
+    const routine = frame.latest && !this.hasRandomFaults ? { text: frame.latest.sentence, isMajor: false } : undefined;
+    const news = newsBetween(before, frame) ?? routine;
     const at = performance.now();
     const hasBeenRead = this.news === undefined || at - this.news.at > READING_TIME;
-    if (news !== undefined && (news.isMajor || hasBeenRead)) this.news = { text: news.text, at };
+    if (news !== undefined && (news.isMajor || hasBeenRead)) this.news = { ...news, frame, at };
   }
 
   /** The run has jumped to another moment. */

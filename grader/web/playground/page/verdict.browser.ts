@@ -64,7 +64,7 @@ export const violationIn = ({ ending }: Frame): Failure | undefined =>
 
 export function failureBanner(frame: Frame) {
   const violation = violationIn(frame);
-  return violation && banner(bannerOf(violation.counterexample));
+  return violation && html`<div role="alert">${banner(bannerOf(violation.counterexample))}</div>`;
 }
 
 export function explanation(player: Player, { counterexample, engineNote }: Failure) {

@@ -1,44 +1,6 @@
-/** The one sentence above the playground's stage. */
-import { describeFact, name, whyLost } from '../../engine/trace/describe.ts';
-import { phraseOf, requestLabel } from '../../engine/trace/describe-stage.ts';
-import type { HandlerEvent, TraceEvent } from '../../engine/trace/events.ts';
-import { word } from '../../engine/trace/short.ts';
-import type { StageDescription } from '../../engine/trace/stage.ts';
+/** What to say above the stage while a run plays, when events follow each other too fast to be read. */
 import type { Frame, FrameNode } from './frame.ts';
 import { messageNamed } from './moves.ts';
-
-const listed = (items: readonly string[]): string => new Intl.ListFormat('en-GB').format(items);
-
-/** For someone who steps through the run. */
-export function sentenceOf(event: TraceEvent, stage: StageDescription | undefined): string {
-  if (event.kind === 'handler') return causeOf(event, stage);
-  if (event.kind === 'lost') {
-    const { words } = phraseOf(event.message, stage);
-    return `“${words}” from ${name(event.from)} to ${name(event.node)} is lost: ${whyLost(event)}.`;
-  }
-  if (event.kind !== 'partition' && event.kind !== 'heal') return `${describeFact(event, 0)}.`;
-  const [from, to] = event.sides.map((side) => listed(side.map(name)));
-  if (event.kind === 'heal') return `${from} can reach ${to} again.`;
-  return `${from} can no longer reach ${to}.`;
-}
-
-function causeOf({ node, cause }: HandlerEvent, stage: StageDescription | undefined): string {
-  const who = name(node);
-  switch (cause.kind) {
-    case 'start':
-      return cause.boot > 1 ? `${who} restarts.` : `${who} starts.`;
-    case 'request':
-      return `${who} gets the request “${requestLabel(cause.request, stage)}”.`;
-    case 'deliver': {
-      const sender = cause.from === node ? 'itself' : name(cause.from);
-      return `${who} receives “${phraseOf(cause.message, stage).words}” from ${sender}.`;
-    }
-    case 'timer':
-      return `${who}'s timer ${word(cause.name)} fires.`;
-    default:
-      return cause satisfies never;
-  }
-}
 
 export interface News {
   readonly text: string;
@@ -46,10 +8,7 @@ export interface News {
   readonly isMajor: boolean;
 }
 
-/**
- * For someone who watches the run play, when events follow each other too fast to read: the most important difference
- * between two frames of a run. Undefined if there is none.
- */
+/** The most important difference between two frames of a run. Undefined if there is none. */
 export function newsBetween(before: Frame, now: Frame): News | undefined {
   const pairs = now.nodes.flatMap((node) =>
     before.nodes.filter(({ id }) => id === node.id).map((old) => ({ old, node })),
@@ -96,7 +55,7 @@ const newAuthority = (old: FrameNode, node: FrameNode): string | undefined =>
 
 function newRole(old: FrameNode, { id, isUp, state }: FrameNode): string | undefined {
   const hasChanged = old.isUp && isUp && old.state.role.word !== state.role.word;
-  return hasChanged ? `${id} goes from “${old.state.role.word}” to “${state.role.word}”.` : undefined;
+  return hasChanged ? `${id} is now ${state.role.word}.` : undefined;
 }
 
 function newOutput(old: FrameNode, { id, state: { outputs } }: FrameNode): string | undefined {
