@@ -33,9 +33,9 @@ async function press(page: Page, key: string, event: RegExp): Promise<void> {
   await page.locator('.events .current', { hasText: event }).waitFor();
 }
 
-async function selectMessage(page: Page, title: string): Promise<void> {
+async function selectMessage(page: Page, link: string): Promise<void> {
   await page.keyboard.press('m');
-  await page.getByRole('heading', { name: title }).waitFor();
+  await page.locator('.stage-envelope.is-selected', { hasText: link }).waitFor();
 }
 
 async function download(page: Page, name: string): Promise<string> {
@@ -53,9 +53,11 @@ test("the playground and the viewer show a node's fields as a tree, and what it 
   const changed = page.locator('.fields summary .changed');
   await changed.click();
   expect(await page.locator('.fields ul ins').textContent()).toMatch(/^"\w+"$/);
-  await press(page, 't', /client.ts:\d+ prints: no answer yet/);
-  expect(await changed.count()).toBe(0);
+  await page.keyboard.press('t');
+  await changed.waitFor({ state: 'detached' });
   expect(await page.locator('.fields ul').isVisible()).toBe(true);
+  await page.getByRole('button', { name: 'Events', exact: true }).click();
+  await page.locator('.events .current', { hasText: /client.ts:\d+ prints: no answer yet/ }).waitFor();
   const numbers = (await page.locator('.events i').allTextContents()).map((it) => Number.parseInt(it.slice(1), 10));
   expect(numbers, 'time flows down').toEqual(numbers.toSorted((a, b) => a - b));
   const bottomOf = (selector: string) => page.locator(selector).evaluate((it) => it.getBoundingClientRect().bottom);
@@ -85,20 +87,24 @@ test('a student finds a bug by keyboard, saves the run, and fixes the bug', asyn
   write('this.waiting.delete(id);');
   const address = await served('00', '--path', mine);
   const page = await visit(address);
+  await page.getByRole('button', { name: 'Events', exact: true }).click();
 
   await press(page, 'ArrowRight', /is asked/);
   await page.getByLabel('World or challenge').focus(); // a letter must not search the menu
-  await selectMessage(page, 'Message from c1 to s');
+  await selectMessage(page, 'c1 to s');
   await page.getByLabel('World or challenge').blur();
   await press(page, 'd', /s receives ask/);
-  await selectMessage(page, 'Message from s to c1');
+  await selectMessage(page, 's to c1');
   await page.keyboard.press('u');
-  await page.getByRole('button', { name: 'In flight (2)' }).waitFor();
+  await expect.poll(() => page.locator('.stage-drawing > .stage-envelope').count()).toBe(2);
   await press(page, 'd', /c1 receives answer.*outputs/);
   await page.keyboard.press('Space');
-  const card = page.locator('.playground .card.failed');
+  const FAILURE = '.playground :is(.stage-banner, .card.failed)';
+  const card = page.locator(FAILURE);
   await card.getByText(/c1 reported the answer to \w+ twice/).waitFor();
-  expect(await card.textContent()).toContain(`labs/${lab}/spec.md#`);
+  expect(await page.locator('.stage-node.is-blamed').getAttribute('data-node')).toBe('c1');
+  await page.getByRole('button', { name: 'Explanation' }).click();
+  expect(await page.getByRole('group', { name: 'Explanation' }).textContent()).toContain(`labs/${lab}/spec.md#`);
   expect(await accessibilityViolations(page)).toEqual([]);
 
   const course = copyCourse();
@@ -119,7 +125,7 @@ test('a student finds a bug by keyboard, saves the run, and fixes the bug', asyn
   expect(await card.textContent()).toContain(JSON.parse(printed).outcome.counterexample.because);
   await page.locator('.lesson[data-screen=B2] + * .step-result[data-state=failed]').waitFor();
   const reopened = await visit(await served(file));
-  expect(await reopened.locator('.card.failed').textContent()).toBe(await card.textContent());
+  expect(await reopened.locator(FAILURE).textContent()).toBe(await card.textContent());
 
   for (const [line, message] of [
     ['oops(;', /client\.ts:\d+:\d+/],
@@ -181,6 +187,22 @@ test("the lab's page opens a saved failure at its line, and marks the lines of a
   expect(await accessibilityViolations(page)).toEqual([]);
 });
 
+test('a finished lab runs under faults until the student takes over, and Heal ends a partition', async () => {
+  const page = await visit(await served('05', '--solution'));
+  await page.getByRole('tab', { name: 'Results' }).click();
+  await page.getByRole('button', { name: 'Watch it run under faults' }).click();
+  await page.locator('.play-area[aria-busy=false]').waitFor();
+  await page.getByLabel('Speed').selectOption('8');
+  await page.getByRole('button', { name: 'Play', exact: true }).click();
+  await page.locator('.stage-card.is-down').waitFor();
+  await page.locator('[data-move=heal]').waitFor();
+  await page.getByRole('button', { name: 'Take over' }).click();
+  await page.getByRole('button', { name: 'Play', exact: true }).waitFor();
+  await page.keyboard.press('i');
+  await page.locator('[data-move=heal]').click();
+  await page.locator('.play-sentence', { hasText: 'The network heals.' }).waitFor();
+});
+
 test('a program that never returns is stopped, and the page stays usable', async () => {
   const page = await visitSolution('00-warm-up', { code: '() => () => { for (;;); }' });
   await page.getByText('did not return').waitFor();
@@ -194,13 +216,14 @@ test('a program that never returns is stopped, and the page stays usable', async
 test('a move that the world rules out is disabled, and a program has only the built-ins of the course', async () => {
   const edits: Changes['edits'] = { 'client.ts': [['this.ask(id);', "Object(Math)['sin'](1);"]] };
   const page = await visitSolution('00-warm-up', { edits });
+  await page.locator('[data-opens="node c1"]').click();
   expect(await page.getByRole('button', { name: 'Crash' }).isDisabled()).toBe(true);
   await page.keyboard.press('c');
   await page.getByText('This world assumes that no node crashes.').waitFor();
   await page.getByRole('button', { name: 'Do it anyway' }).click();
   await page.locator('.card.warning').waitFor();
   await page.keyboard.press('2');
-  await page.getByRole('heading', { name: 'Node c2' }).waitFor();
+  await page.getByRole('button', { name: 'Fields of c2' }).waitFor();
   await press(page, 'r', /c2 is asked/);
   await page.keyboard.press('t');
   expect(await page.locator('.card.failed').textContent()).toMatch(/threw a TypeError.*is not a function/s);
@@ -225,7 +248,7 @@ test('a worker that forges a frame, floods the page or dies is replaced', async 
     await page.keyboard.press(key);
     expect(await page.locator('.card.failed').textContent()).toContain(text);
     await page.getByRole('button', { name: 'Start again' }).click();
-    await page.locator('.stage[aria-busy=false]:not(:has(.card.failed))').waitFor();
+    await page.locator('.play-area[aria-busy=false]:not(:has(.card.failed))').waitFor();
   }
 });
 

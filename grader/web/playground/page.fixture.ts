@@ -34,7 +34,7 @@ export async function visit(address: string): Promise<Page> {
     expect(errors).toEqual([]);
   });
   await page.goto(address);
-  await page.waitForSelector('svg.cluster, .card.failed');
+  await page.waitForSelector('.stage-view, .card.failed');
   return page;
 }
 
@@ -73,7 +73,7 @@ export function testPlaygrounds(labs: readonly string[]): void {
     const menu = page.getByLabel('World or challenge');
     for (let index = 1; index < (await menu.locator('option').count()); index++) {
       await menu.selectOption({ index });
-      await page.locator('.stage[aria-busy=false], .challenge-card').waitFor();
+      await page.locator('.play-area[aria-busy=false], .challenge-card').waitFor();
       expect(await page.locator('.card.failed').allTextContents()).toEqual([]);
     }
     await page.getByText(/lockstep play \d+ --challenge/).waitFor();

@@ -15,9 +15,10 @@ import { loadVariants } from '../../grading/loader/load-variants.ts';
 import { readProgram } from '../../grading/loader/read-program.ts';
 import { figureSource } from './figure-source.ts';
 import { Frame, type PlayedRun } from './frame.ts';
-import { act, after, labWith } from './lab.fixture.ts';
+import { act, after, framesUnderFaults, labWith } from './lab.fixture.ts';
 import { PlaygroundLab } from './lab.ts';
 import { restrictionOn } from './move-names.ts';
+import { newsBetween } from './news.ts';
 import { playAtRandom } from './players.ts';
 import type { Session } from './session.ts';
 
@@ -172,6 +173,21 @@ describe('the list of events', () => {
   });
 });
 
+test('random faults hit the leader, end again, and are told one at a time', () => {
+  const session = raft.playground.open({ test: 'play-five-servers', seed: 1, actions: [] }, raft.built);
+  const frames = framesUnderFaults(session, 14);
+  const news = frames.slice(1).flatMap((frame, i) => newsBetween(frames[i] ?? frame, frame) ?? []);
+  expect(news.flatMap(({ text, isMajor }) => (isMajor ? text : []))).toEqual([
+    's1 is now leader.',
+    's1 crashes, and loses its memory.',
+    's3 is now leader.',
+    's1 restarts.',
+    's3 is cut off from the others.',
+    expect.stringMatching(/^s[^3] is now leader/),
+    'The network heals.',
+  ]);
+});
+
 test('a saved figure quotes what the worker says', () => {
   const run = { test: 'play-lossy', seed: 1, actions: [] };
   const source = figureSource({ lab: RAFT, run, variant: undefined, breaks: "a', b: '", last: 1 });
@@ -198,6 +214,7 @@ test('the rules catch a wrong program that is steered at random, and replay agre
   const failed = sessions.find((session) => session.counterexample() !== null);
   expect(failed?.counterexample()?.property).toBe('log-matching');
   const end = structuredClone(failed?.frame());
+  expect(end?.ending).toMatchObject({ blame: { nodes: [expect.any(String), expect.any(String)] } });
   failed?.seek(3);
   failed?.play(1e9);
   failed?.seek(Number(end?.step));

@@ -16,6 +16,7 @@ import { sampleReport, withDeductions } from '#dev/sample-reports';
 import type { Counterexample, GradeReport, OpenedRun, TestResult } from '../../grading/judge/report.ts';
 import { leftOut } from '../../grading/judge/verdict.ts';
 import { ownFilesOf } from '../../grading/loader/program.ts';
+import { labelProblems } from '../stage/labels.fixture.ts';
 import { renderHtml, renderOpenedRunPage } from './html.ts';
 import type { ShownReport } from './report-host.ts';
 
@@ -223,7 +224,24 @@ test('a model check shows no times, with or without scripts', async () => {
 test('the earlier picture is there when the pane opens before the end of the run', async () => {
   const page = await visitVariant('02-two-phase-commit', 'reader-in-phase-two', 'cost-of-reading');
   const captions = await page.locator('.account h3', { hasText: 'State' }).allTextContents();
-  expect(captions).toEqual(['State after #13', 'State after #5']);
+  expect(captions).toEqual([expect.stringContaining('State at the end'), 'State after #5']);
+});
+
+test('the stage shows a counterexample at the chosen event, and the blame only from the violation on', async () => {
+  const page = await visitVariant('05-raft-election', 'vote-not-restored', 'three-terms');
+  await page.getByRole('button', { name: 'See it on the stage' }).click();
+  expect(await page.locator('.stage-banner').innerText()).toMatch(/This run violates \S+\s+s\d/);
+  expect(await page.locator('.stage-node.is-blamed').count()).toBeGreaterThan(0);
+  expect((await page.locator('.stage-view').boundingBox())?.height).toBeGreaterThan(400);
+  expect(await labelProblems(page)).toEqual([]);
+  expect(await accessibilityViolations(page)).toEqual([]);
+
+  await stepBackTo(page, /crashes/);
+  expect(await page.locator('.stage-banner, .is-blamed').count()).toBe(0);
+  expect(await page.locator('.stage-card.is-down').count()).toBe(1);
+  expect(await page.locator('.stage-envelope').first().innerText()).toContain('Vote for me?');
+  await page.getByRole('button', { name: 'Diagram' }).click();
+  expect([await page.locator('svg.rows').isVisible(), await page.locator('.stage-view').count()]).toEqual([true, 0]);
 });
 
 test('a run opens at the handler that broke the rule, even if a fact comes later', async () => {
