@@ -98,10 +98,9 @@ function bounded({ legend, columns, rows }: Picture, nodes: readonly NodeView[],
     legend: clipped(legend, LEGEND_MAX) + more,
     columns: columns.slice(0, width).map((heading) => clipped(heading, 24)),
     rows: someRows(rows, ROWS_MAX, (node) => mentions(because, node)).map(
-      ({ node, summary, badge, colour, isHighlighted, boxes }) => ({
+      ({ node, summary, colour, isHighlighted, boxes }) => ({
         node: clipped(node, 24),
         summary: clipped(summary, 48),
-        ...(badge !== undefined && { badge: clipped(badge, 3) }),
         ...coloured(colour),
         ...(isHighlighted && { isHighlighted }),
         ...(down.has(node) && { isDown: true }),

@@ -22,9 +22,9 @@ export interface PictureRow {
   readonly node: NodeId;
   /** A few words next to the node's name: "leader, term 3". */
   readonly summary: string;
-  /** Up to three characters for the node's circle in the playground, such as its term. */
+  /** Ignored. The pictures and the saved reports of version 1.0 may have it. */
   readonly badge?: string;
-  /** The colour of that circle. Default: grey. */
+  /** The colour behind the node's name. Default: grey. */
   readonly colour?: Colour;
   /** The node stands out, as a leader or the holder of a lock does. */
   readonly isHighlighted?: boolean;

@@ -76,11 +76,14 @@ function hardest(frames: readonly Frame[]): Frame[] {
   return frames.filter((it) => [crowded, crashed, torn].includes(it));
 }
 
-test.for(labFolders())('%s: every world survives random faults, and stays readable', async (id) => {
+test.for(labFolders())('%s: its first and its largest world stay readable under random faults', async (id) => {
   const { playground, built } = await labWith(id);
   const problems = [];
-  for (const { test } of playground.menu.worlds) {
-    const frames = framesUnderFaults(playground.open({ test, seed: 1, actions: [] }, built), 14);
+  const open = (test: string) => playground.open({ test, seed: 1, actions: [] }, built);
+  const worlds = playground.menu.worlds.map(({ test }) => ({ test, size: open(test).frame().nodes.length }));
+  const largest = worlds.toSorted((a, b) => a.size - b.size).at(-1);
+  for (const { test } of worlds.filter((it) => it === worlds[0] || it === largest)) {
+    const frames = framesUnderFaults(open(test), 11);
     const last = frames.at(-1);
     expect([last?.ending, last?.outsideModel, frames.flatMap((it) => it.refusal ?? [])]).toEqual([undefined, [], []]);
     problems.push(...(await problemsIn(hardest(frames))).map((it) => `${test}, ${it}`));

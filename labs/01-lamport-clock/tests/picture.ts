@@ -35,7 +35,6 @@ export const picture: DrawPicture<AnyPartTypes> = (nodes, violation) => {
   return events(views as NodeView<ClockTypes>[], violation);
 };
 
-const badgeOf = (time: number): string => (time < 1000 ? `${time}` : '…');
 
 /** The wanted numbers, and as many of the largest others as there is room for, in ascending order. */
 function kept(all: readonly number[], wanted: readonly number[], room: number): number[] {
@@ -65,7 +64,6 @@ function events(nodes: readonly NodeView<ClockTypes>[], violation: DetailedViola
     rows: nodes.map(({ node, status }, index) => ({
       node,
       summary: `clock ${status?.time ?? 0}`,
-      badge: badgeOf(status?.time ?? 0),
       colour: index + 1,
       boxes: stamps.flatMap((stamp, column): Box[] => {
         const [event, ...others] = outputs[index]?.filter((it) => it.stamp === stamp) ?? [];
@@ -114,7 +112,6 @@ function queues(nodes: readonly NodeView<MutexTypes>[], violation: DetailedViola
       return {
         node,
         summary: `clock ${time}, ${holding ? 'holding' : requested === null ? 'idle' : 'waiting'}`,
-        badge: badgeOf(time),
         colour: index + 1,
         isHighlighted: holding,
         boxes: [...requests, ...heard],

@@ -100,7 +100,7 @@ function bank(nodes: readonly Process[], violation: DetailedViolation | undefine
       const role = /coordinator/i.test(process.role) ? 'coordinator' : 'participant';
       const boxes = [...(accounts[i] ?? []), ...transactions];
       if (inDoubt(process).length === 0) return { node: process.node, summary: role, boxes };
-      return { node: process.node, summary: 'in doubt', badge: '?', colour: 1, isHighlighted: true, boxes };
+      return { node: process.node, summary: 'in doubt', colour: 1, isHighlighted: true, boxes };
     }),
   });
 }

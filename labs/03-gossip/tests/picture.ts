@@ -81,7 +81,7 @@ export const picture: DrawPicture<GossipTypes> = (nodes, violation) => {
     return {
       node,
       summary: hot.length > 0 ? 'has a hot rumour' : state,
-      ...(hot.length > 0 && { badge: 'hot', isHighlighted: true }),
+      ...(hot.length > 0 && { isHighlighted: true }),
       // The circles take on the colour of the newest update as it reaches them.
       ...(!isBehind && !hasTie && colours.size > 0 && { colour: colours.get(nameOf(counted.at(-1))) ?? 0 }),
       boxes,

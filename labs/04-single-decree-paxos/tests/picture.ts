@@ -66,20 +66,18 @@ function numbersToShow(agents: readonly Agent[], chosen: readonly Proposal[], vi
 /** The role says which status an agent has. A scripted one has none. */
 function labelsOf({ role, status }: Agent): Omit<PictureRow, 'node' | 'boxes'> {
   if (status === null) return { summary: ['scripted', 'relay'].includes(role) ? 'scripted' : role };
-  const badgeOf = (n: number) => (n > 0 && n < 1000 ? { badge: `${n}` } : {});
   if (role === 'acceptor') {
     const { promised, accepted } = status as AcceptorStatus;
     const summary = promised === 0 ? 'no promise' : `promised ${promised}`;
-    return { summary, ...badgeOf(promised), ...(accepted && { colour: colourOf(accepted.value) }) };
+    return { summary, ...(accepted && { colour: colourOf(accepted.value) }) };
   }
   if (role === 'proposer') {
     const { n, phase } = status as ProposerStatus;
-    return { summary: phase === 'idle' ? phase : `${phase} ${n}`, ...badgeOf(n) };
+    return { summary: phase === 'idle' ? phase : `${phase} ${n}` };
   }
   const { learned } = status as LearnerStatus;
   if (learned === null) return { summary: 'not learned' };
-  const badge = [...learned].slice(0, 3).join('');
-  return { summary: `learned ${short(learned)}`, badge, colour: colourOf(learned), isHighlighted: true };
+  return { summary: `learned ${short(learned)}`, colour: colourOf(learned), isHighlighted: true };
 }
 
 export const picture: DrawPicture<PaxosTypes> = (agents, violation) => {

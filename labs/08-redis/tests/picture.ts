@@ -84,13 +84,13 @@ function columnsOf(all: readonly Server[], violation: DetailedViolation | undefi
 }
 
 function serverRow(server: Server, columns: readonly Column[]): PictureRow {
-  const { node, master, offset } = server;
+  const { node, master } = server;
   const boxes = columns.flatMap(([, boxOf], column) => {
     const box = boxOf(server);
     return box ? { ...box, column } : [];
   });
   const role = master === null ? { summary: 'master', isHighlighted: true } : { summary: `replica of ${master}` };
-  return { node, ...role, badge: `${offset}`, ...(boxes[0]?.colour && { colour: boxes[0].colour }), boxes };
+  return { node, ...role, ...(boxes[0]?.colour && { colour: boxes[0].colour }), boxes };
 }
 
 function sentinelRow(

@@ -170,7 +170,7 @@ function replicas(nodes: readonly NodeView<GfsTypes>[], violation: DetailedViola
       node,
       summary,
       boxes,
-      ...(version > 0 && { badge: `${version}`, colour: version }),
+      ...(version > 0 && { colour: version }),
       isHighlighted: state === 'primary',
     };
   });
@@ -235,7 +235,7 @@ function layers(nodes: readonly NodeView<TabletTypes>[], violation: DetailedViol
     const { generation } = grant;
     const boxes = [{ column: 0, text: `${status.memtable} ${status.memtable === 1 ? 'entry' : 'entries'}` }];
     const summary = `${brief(status.tablet)}, generation ${generation}`;
-    return { node, summary, boxes, badge: `${generation}`, colour: generation, isHighlighted: true };
+    return { node, summary, boxes, colour: generation, isHighlighted: true };
   });
   const shows = (notation: RegExp) => stored.some(({ text }) => notation.test(text));
   const notes = [

@@ -209,7 +209,6 @@ function rowOf(view: NodeView, boxes: readonly Box[]): PictureRow {
   return {
     node,
     summary: isUp ? `${roleOf(view)}, term ${term}` : `term ${term}`,
-    badge: String(term),
     colour: countOf(term),
     isHighlighted: isUp && role === 'leader',
     boxes,
