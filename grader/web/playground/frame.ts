@@ -64,10 +64,6 @@ const FrameNode = object({
 });
 export type FrameNode = Static<typeof FrameNode>;
 
-/** How the messages of one type look. `colour`: as in a picture. */
-const Mark = object({ label: Type.String(), colour: Count });
-export type Mark = Static<typeof Mark>;
-
 const envelope = {
   /** Stays the same while the message is in flight. */
   key: Type.String(),

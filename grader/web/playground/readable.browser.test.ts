@@ -2,6 +2,7 @@
  * Whatever the lab and the program, no label on the playground's stage overlaps another or is cut off. The runs are
  * simulated here, and one page draws their frames, because a worker for each lab would take much longer to build.
  */
+import { Type } from '@sinclair/typebox';
 import { build } from 'esbuild';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -9,7 +10,7 @@ import { launchChromium } from '#dev/chromium';
 import { gradingOf } from '#dev/edited-solution';
 import { matches } from '../../grading/judge/checked.ts';
 import { labFolders } from '../../grading/loader/labs.ts';
-import { loadSuite } from '../../grading/loader/load-suite.ts';
+import { loadPlayground } from '../../grading/loader/load-playground.ts';
 import { bundle } from '../page/bundle.ts';
 import { singleFilePage } from '../page/document.ts';
 import { labelProblems } from '../stage/labels.fixture.ts';
@@ -100,9 +101,13 @@ const oddState = `
 
 test('a lab that describes nothing stays readable, even if a program stores and reports odd values', async () => {
   const id = '00-warm-up';
-  const lab = await labWith(id, { kind: 'solution' }, 'all');
+  const lab = await labWith(id);
   const bounds = { stepsMax: 1e6, effectsMax: 1e4 };
-  const bare = new PlaygroundLab({ tests: (await loadSuite(id)).public, manifest: lab.manifest, bounds });
+  const worlds = ((await loadPlayground(id))?.worlds ?? []).map(({ protocol, ...world }) => {
+    const roles = Object.entries(protocol.roles).map(([name, role]) => [name, { ...role, status: Type.Unknown() }]);
+    return { ...world, protocol: { ...protocol, roles: Object.fromEntries(roles) } };
+  });
+  const bare = new PlaygroundLab({ playground: { worlds }, tests: [], manifest: lab.manifest, bounds });
   const oddStatus = `{ tickets: this.tickets.size, role: 'M'.repeat(99), ['m'.repeat(99)]: [[[{}]], Array(999).fill('')] }`;
   const program = gradingOf(id).programOf(
     { kind: 'solution' },
@@ -114,7 +119,7 @@ test('a lab that describes nothing stays readable, even if a program stores and 
     },
   );
   const { built, problems } = await buildFor(lab, program);
-  const frames = framesUnderFaults(bare.open({ test: 'play-part-d', seed: 1, actions: [] }, built), 3);
+  const frames = framesUnderFaults(bare.open({ test: 'play-your-server', seed: 1, actions: [] }, built), 3);
   expect(problems).toEqual([]);
   expect(JSON.stringify(frames.at(-1)?.nodes.map(({ state }) => state))).toMatch(/MMMM.*mmmm.*WWWW/);
   expect(await problemsIn(hardest(frames))).toEqual([]);

@@ -6,40 +6,13 @@ import type { NodeView } from '../../engine/trace/picture.ts';
 import { status } from '../../engine/trace/short.ts';
 import type { StageDescription } from '../../engine/trace/stage.ts';
 import type { RequestButton } from '../../grading/course/playground.ts';
-import type { Protocol } from '../../grading/course/suite.ts';
 import { type Envelope, envelopesOf } from '../stage/run-messages.ts';
 import type { EventLog } from './event-log.ts';
-import { type FrameMessage, type FrameNode, type Mark, MESSAGES_MAX, NODES_MAX } from './frame.ts';
+import { type FrameMessage, type FrameNode, MESSAGES_MAX, NODES_MAX } from './frame.ts';
 
 const TIMERS_MAX = 12;
 /** In characters. */
 const TEXT_MAX = 400;
-
-const typesIn = (schema: Protocol['message']): string[] =>
-  schema.anyOf?.flatMap(typesIn) ?? [schema.properties?.type?.const ?? []].flat();
-
-/** Message type → its mark. "appendEntries" is AE, "prepare" is Pr, and "promise" then has to be Po. */
-export class Marks {
-  private readonly byType = new Map<string, Mark>();
-
-  constructor({ message }: Protocol) {
-    for (const type of typesIn(message)) this.of(type);
-  }
-
-  /** Where students design their own messages, a type gets its mark when it is first seen. */
-  of(type: string): Mark {
-    const known = this.byType.get(type);
-    if (known !== undefined) return known;
-    const first = type.slice(0, 1).toUpperCase();
-    const initials = (type.match(/(?<=.)[A-Z]|(?<=[-_])./g) ?? []).map((it) => it.toUpperCase());
-    const taken = [...this.byType.values()].map(({ label }) => label);
-    const candidates = [...initials, ...type.slice(1)].map((second) => first + second);
-    const label = candidates.find((candidate) => !taken.includes(candidate)) ?? first;
-    const mark = { label, colour: this.byType.size + 1 };
-    this.byType.set(type, mark);
-    return mark;
-  }
-}
 
 /** `views`: from the `RunState` of the same run. */
 export function worldView(

@@ -35,7 +35,6 @@ export const picture: DrawPicture<AnyPartTypes> = (nodes, violation) => {
   return events(views as NodeView<ClockTypes>[], violation);
 };
 
-
 /** The wanted numbers, and as many of the largest others as there is room for, in ascending order. */
 function kept(all: readonly number[], wanted: readonly number[], room: number): number[] {
   const descending = (numbers: readonly number[]) => numbers.toSorted((a, b) => b - a);

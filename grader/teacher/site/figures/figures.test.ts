@@ -130,7 +130,9 @@ test("panels show the lab's picture at the marks: here, a wrong program has two 
     marks: ['… role=leader', '… role=leader'],
     panels: ['(a)', '(b)'],
   });
-  const leaders = panels?.map(({ picture }) => picture.rows.filter((row) => row.isHighlighted).map((row) => row.colour));
+  const leaders = panels?.map(({ picture }) =>
+    picture.rows.filter((row) => row.isHighlighted).map((row) => row.colour),
+  );
   expect(leaders?.map((terms) => terms.length)).toEqual([1, 2]);
   expect(new Set(leaders?.flat()).size).toBe(1);
 });

@@ -1,8 +1,6 @@
 /** The small parts from which the playground's panels are built. */
 import { html, nothing } from 'lit-html';
 import { ifDefined } from 'lit-html/directives/if-defined.js';
-import { colourClass } from '../../../views/picture/svg.ts';
-import type { Mark } from '../frame.ts';
 
 const keyNames: { readonly [key: string]: string } = { ArrowLeft: '←', ArrowRight: '→' };
 
@@ -13,9 +11,6 @@ export const keyHint = (key: string | undefined) =>
 export const button = (label: string, onClick: () => unknown, key?: string, isDisabled = false) =>
   html`<button type="button" @click=${onClick} aria-keyshortcuts=${ifDefined(key)} ?disabled=${isDisabled}
     >${label}${keyHint(key)}</button>`;
-
-export const chip = ({ label, colour }: Mark) =>
-  html`<span class="chip ${colourClass(colour)}" aria-hidden="true">${label}</span>`;
 
 /** A button that opens a box above the rest of the playground. */
 export function dropDown(label: string, content: unknown) {
