@@ -8,11 +8,15 @@ export interface NodeSize extends Size {
   readonly id: NodeId;
   readonly above: number;
   readonly below: number;
+  /** Its buttons start at its right edge. Default: it has none above it. */
+  readonly buttonsWidth?: number;
 }
 
 export interface Arrangement extends Size {
   /** The top left corner of each node's memory. */
   readonly places: ReadonlyMap<NodeId, Point>;
+  /** All its lengths are drawn this many times as large. */
+  readonly scale: number;
 }
 
 const MARGIN = 6;
@@ -22,47 +26,70 @@ const NODE_GAP = 10;
 const SLACK = 24;
 /** The rest of the stage is for the envelopes. */
 const COVERED_MAX = 0.52;
+/** The box for which the sizes were chosen. */
+const LAPTOP: Size = { width: 1000, height: 520 };
+const SCALE_MIN = 0.84;
+const SCALE_MAX = 1.4;
+const SCALE_STEP = 0.05;
 /** On a large screen, neighbours are at most this far apart. */
 const SPREAD_MAX: Size = { width: 420, height: 200 };
 
-export const cardOf = ({ id, width, height }: NodeSize, { places }: Arrangement): Rect => ({
-  ...(places.get(id) ?? { x: 0, y: 0 }),
-  width,
-  height,
-});
+export interface NodeRects {
+  /** Its memory and its disk. */
+  readonly card: Rect;
+  readonly buttons: Rect;
+  /** All of it, including its crown and its outputs. */
+  readonly bounds: Rect;
+}
 
-/** The node with its buttons and its outputs. */
-export function boundsOf(node: NodeSize, arrangement: Arrangement): Rect {
-  const card = cardOf(node, arrangement);
-  return { ...card, y: card.y - node.above, height: node.above + card.height + node.below };
+export function rectsOf(node: NodeSize, { places }: Arrangement): NodeRects {
+  const { id, width, height, above, below, buttonsWidth = 0 } = node;
+  const { x = 0, y = 0 } = places.get(id) ?? {};
+  return {
+    card: { x, y, width, height },
+    buttons: { x: x + width - buttonsWidth, y: y - above, width: buttonsWidth, height: above },
+    bounds: { x, y: y - above, width, height: above + height + below },
+  };
 }
 
 /** Whether the nodes can stay where they are, although some may have grown. */
 export function stillFits(nodes: readonly NodeSize[], arrangement: Arrangement, gap = 0): boolean {
-  const all = nodes.map((node) => boundsOf(node, arrangement));
+  const all = nodes.map((node) => rectsOf(node, arrangement).bounds);
   return all.every((one, i) => isInside(one, arrangement) && !all.slice(0, i).some((it) => collide(one, it, gap)));
 }
 
-/** Undefined unless the nodes fit into the box, and leave room for envelopes. */
+/**
+ * Undefined unless the nodes fit into the box, and leave room for envelopes. The drawing grows with a large box, and
+ * shrinks a little to fit into a small one.
+ */
 export function arrangeWithin(nodes: readonly NodeSize[], layout: Layout, box: Size): Arrangement | undefined {
-  const covered = nodes.reduce((sum, it) => sum + it.width * (it.above + it.height + it.below), 0);
-  if (covered > COVERED_MAX * box.width * box.height) return undefined;
-  const ids = nodes.map(({ id }) => id);
-  const grown = nodes.map((it) => ({ ...it, below: Math.max(it.below, SLACK) }));
-  return patternsOf(ids, layout)
-    .map((pattern) => spread(grown, pattern, box))
-    .find((it) => stillFits(grown, it, NODE_GAP));
+  const natural = clamp(Math.min(box.width / LAPTOP.width, box.height / LAPTOP.height), 1, SCALE_MAX);
+  for (let scale = natural; scale >= SCALE_MIN; scale -= SCALE_STEP) {
+    const found = arrangeAt(nodes, layout, box, scale);
+    if (found !== undefined) return found;
+  }
+  return undefined;
 }
 
 /** Makes the stage as much higher than the box as it has to be. Undefined if the box is too narrow. */
 export function arrangeTaller(nodes: readonly NodeSize[], layout: Layout, box: Size): Arrangement | undefined {
   const STEP = 20;
   const heightMax = inColumn(nodes, box).height + box.height;
-  for (let height = box.height; height <= heightMax; height += STEP) {
-    const found = arrangeWithin(nodes, layout, { width: box.width, height });
-    if (found !== undefined) return found;
-  }
-  return undefined;
+  let found = arrangeWithin(nodes, layout, box);
+  for (let height = box.height + STEP; found === undefined && height <= heightMax; height += STEP)
+    found = arrangeAt(nodes, layout, { width: box.width, height }, SCALE_MIN);
+  return found;
+}
+
+function arrangeAt(nodes: readonly NodeSize[], layout: Layout, room: Size, scale: number): Arrangement | undefined {
+  const box = { width: Math.floor(room.width / scale), height: Math.floor(room.height / scale) };
+  const covered = nodes.reduce((sum, it) => sum + it.width * (it.above + it.height + it.below), 0);
+  if (covered > COVERED_MAX * box.width * box.height) return undefined;
+  const ids = nodes.map(({ id }) => id);
+  const grown = nodes.map((it) => ({ ...it, below: Math.max(it.below, SLACK) }));
+  return patternsOf(ids, layout)
+    .map((pattern) => ({ ...box, scale, places: spread(grown, pattern, box) }))
+    .find((it) => stillFits(grown, it, NODE_GAP));
 }
 
 /** In a column, the room between a node and its envelopes. */
@@ -84,7 +111,7 @@ export function inColumn(nodes: readonly NodeSize[], box: Size, footer = 0): Arr
     places.set(id, { x: MARGIN, y: y + above });
     y += above + height + below + gap;
   }
-  return { places, width: box.width, height: Math.max(box.height, Math.round(y + footer)) };
+  return { places, scale: 1, width: box.width, height: Math.max(box.height, Math.round(y + footer)) };
 }
 
 /** Each node's position, from 0 to 1 in both directions. */
@@ -151,7 +178,7 @@ function ring(ids: readonly NodeId[]): Pattern {
 }
 
 /** Stretches the pattern over the box. Nodes at the same height in the pattern get the same top edge. */
-function spread(nodes: readonly NodeSize[], pattern: Pattern, box: Size): Arrangement {
+function spread(nodes: readonly NodeSize[], pattern: Pattern, box: Size): Arrangement['places'] {
   const positionOf = ({ id }: NodeSize) => pattern.get(id) ?? { x: 0, y: 0 };
   const largest = (of: (node: NodeSize) => number, among = nodes) => Math.max(0, ...among.map(of));
   const linesOn = (axis: 'x' | 'y') => new Set(nodes.map((it) => positionOf(it)[axis].toFixed(2))).size;
@@ -170,5 +197,5 @@ function spread(nodes: readonly NodeSize[], pattern: Pattern, box: Size): Arrang
     const top = (box.height - used.height) / 2 + above + y * (used.height - rowHeight);
     return [node.id, { x: Math.round(left), y: Math.round(top) }];
   });
-  return { ...box, places: new Map(places) };
+  return new Map(places);
 }

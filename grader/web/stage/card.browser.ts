@@ -39,7 +39,7 @@ export function card(node: SceneNode, options: CardOptions) {
     form === 'tiny' ? tinyFields(fields) : [fieldsIn('memory', fields), fieldsIn('disk', fields)];
   const loss = node.condition === undefined ? html`${icon('crash')}memory lost` : nothing;
   const lost = form === 'tiny' ? nothing : html`<p class="stage-lost" aria-hidden="true">${loss}</p>`;
-  const memory = form === 'tiny' && inMemory.length === 0 ? nothing : row('memory', inMemory, options);
+  const memory = inMemory.length === 0 ? nothing : row('memory', inMemory, options);
   return html`<div class=${classMap({ 'stage-card': true, 'is-down': !isUp, [`authority-${authority}`]: true })}>
     ${authority === undefined ? nothing : crown}
     <div class="stage-memory">
@@ -96,7 +96,7 @@ function lettersOf(label: string, value: StageValue): number {
 }
 
 function row(part: Part, fields: readonly StageField[], options: CardOptions) {
-  const empty = html`<p class="stage-empty">${part === 'disk' ? 'nothing stored' : 'nothing to show'}</p>`;
+  const empty = html`<p class="stage-empty">nothing stored</p>`;
   return html`<div class="stage-row" aria-hidden="true">
     ${options.form === 'tiny' ? nothing : html`<span class="stage-part">${icon(part)}<span>${part}</span></span>`}
     <div class="stage-fields">${fields.length === 0 ? empty : fields.map((it) => cell(part, it, options))}</div>

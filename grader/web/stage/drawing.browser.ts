@@ -2,6 +2,7 @@
 import { html, nothing } from 'lit-html';
 import { classMap } from 'lit-html/directives/class-map.js';
 import { repeat } from 'lit-html/directives/repeat.js';
+import { styleMap } from 'lit-html/directives/style-map.js';
 import { card, moveButton } from './card.browser.ts';
 import { positioned, px } from './elements.browser.ts';
 import { envelope } from './envelope.browser.ts';
@@ -50,7 +51,10 @@ export function drawing(stage: Controller) {
   const others = html`<button type="button" class="stage-others" @click=${() => stage.toggleOthers()}
     >${showsOthers ? 'Hide' : 'Show'} ${otherCount} other ${messagesWord(otherCount)}</button>`;
   const classes = { 'stage-drawing': true, [`form-${form}`]: true, 'is-column': isColumn };
-  return html`<div class=${classMap(classes)} style="height: ${arrangement?.height ?? 0}px">
+  const { width = 0, height = 0, scale = 1 } = arrangement ?? {};
+  // Scaling does not change the room that an element takes, so the margin does.
+  const style = { width: px(width), height: px(height), scale, marginBottom: px(height * (scale - 1)) };
+  return html`<div class=${classMap(classes)} style=${styleMap(style)}>
     ${wires(placement.placed, placement.around, blame, stage.pointedAt)}
     ${repeat(nodes, ({ id }) => id, drawNode)}
     ${repeat(drawn, ({ key }) => key, drawMessage)}
@@ -109,8 +113,7 @@ function buttonsOf(stage: Controller, { id, moves = [], received = [] }: SceneNo
 function below(stage: Controller, { id, outputs }: SceneNode, cut: string | undefined) {
   const { placement } = stage;
   const output = (text: string) => html`<p class="stage-output" aria-hidden="true">${text}</p>`;
-  const isTorn = placement.around?.tear !== undefined;
-  const cutNote = html`<p class=${isTorn ? 'stage-spoken' : 'stage-cut'}>${icon('tear')}${cut}</p>`;
+  const cutNote = html`<p class="stage-cut">${icon('tear')}${cut}</p>`;
   const { length } = placement.stackAt(id);
   const label = `${length} more ${messagesWord(length)} for ${id}`;
   const stack = opener(stage, { kind: 'stack', id }, 'stage-stack', label, html`${icon('message')}${length} more`);

@@ -3,12 +3,14 @@
  * long as it can. One that finds no place joins the stack at its receiver.
  */
 import type { NodeId } from '#contract';
-import { COLUMN_ARROW } from './arrange.ts';
+import { COLUMN_ARROW, type NodeRects } from './arrange.ts';
 import {
   centreOf,
   clip,
   collide,
+  crossing,
   gapBetween,
+  grown,
   isInside,
   lengthOf,
   type Point,
@@ -17,6 +19,7 @@ import {
   type Segment,
   type Size,
   segmentBetween,
+  sideOf,
 } from './geometry.ts';
 
 export interface Envelope extends Size {
@@ -29,11 +32,10 @@ export interface Envelope extends Size {
 
 /** All that is on the stage before the envelopes. */
 export interface Surroundings extends Size {
-  /** `card`: its memory and disk. `bounds`: also its buttons and outputs. */
-  readonly nodes: ReadonlyMap<NodeId, { readonly card: Rect; readonly bounds: Rect }>;
+  readonly nodes: ReadonlyMap<NodeId, NodeRects>;
   /** The stage's own buttons. */
   readonly obstacles: readonly Rect[];
-  readonly tear: Segment | undefined;
+  readonly tear: readonly Segment[];
   /** The nodes are in one column, and envelopes wait beside their receivers. */
   readonly isColumn: boolean;
 }
@@ -51,8 +53,9 @@ const GRID = 8;
 const EDGE = 4;
 const GAP = { node: 8, envelope: 8, inColumn: 4 };
 const ARROW_MIN = 18;
-/** A node that needs more room above it has buttons. */
-const CROWN_MAX = 28;
+const TEAR_GAP = 14;
+/** A wire that comes this close to an envelope seems to touch it. */
+const CLEARANCE = 7;
 /** A shorter wire looks cramped. */
 const WIRE_BEST = 38;
 /** How far the messages of one direction keep to the left of the line between their nodes. */
@@ -142,7 +145,8 @@ function isFree(rect: Rect, around: Surroundings, envelopes: readonly Rect[]): b
 }
 
 const NOWHERE: Rect = { x: 0, y: 0, width: 0, height: 0 };
-const nodeAt = (id: NodeId, { nodes }: Surroundings) => nodes.get(id) ?? { card: NOWHERE, bounds: NOWHERE };
+const nodeAt = (id: NodeId, { nodes }: Surroundings) =>
+  nodes.get(id) ?? { card: NOWHERE, buttons: NOWHERE, bounds: NOWHERE };
 
 function wired(envelope: Envelope, rect: Rect, around: Surroundings): Placed {
   const { from, to, isCut } = envelope;
@@ -155,26 +159,19 @@ function wired(envelope: Envelope, rect: Rect, around: Surroundings): Placed {
     return { envelope, rect, tail: undefined, arrow };
   }
   const [end, start] = segmentBetween(rect, nodeAt(from, around).card);
-  const { card, bounds } = nodeAt(to, around);
+  const receiver = nodeAt(to, around);
+  const whole = segmentBetween(rect, receiver.card);
   // An arrowhead behind the receiver's buttons could not be seen.
-  const isAboveButtons = card.y - bounds.y > CROWN_MAX && rect.y + rect.height < bounds.y;
-  const arrow = segmentBetween(rect, isAboveButtons ? bounds : card);
+  const arrow = [whole[0], pointAlong(whole, clip(whole, receiver.buttons)?.enters ?? 1)] as const;
   const tail = from === to ? undefined : ([start, end] as const);
   return { envelope, rect, tail, arrow: isCut ? upTo(around.tear, arrow) : arrow };
 }
 
-/** The part of the arrow that lies before the tear. Without a tear, it stops halfway. */
-function upTo(tear: Segment | undefined, arrow: Segment): Segment {
-  if (tear === undefined) return [arrow[0], pointAlong(arrow, 0.5)];
-  const share = sideOf(arrow[0], tear) / (sideOf(arrow[0], tear) - sideOf(arrow[1], tear));
-  const isCrossing = share > 0 && share < 1;
-  return isCrossing ? [arrow[0], pointAlong(arrow, Math.max(0, share - GAP.node / lengthOf(arrow)))] : arrow;
-}
-
-/** The distance from the line: positive on its left, and negative on its right. */
-function sideOf({ x, y }: Point, line: Segment): number {
-  const [from, to] = line;
-  return ((x - from.x) * (to.y - from.y) - (y - from.y) * (to.x - from.x)) / Math.max(1, lengthOf(line));
+/** The part of the arrow that lies before the tear. If it crosses none, it stops halfway. */
+function upTo(tear: readonly Segment[], arrow: Segment): Segment {
+  const shares = tear.flatMap((piece) => crossing(arrow, piece) ?? []);
+  const end = shares.length === 0 ? 0.5 : Math.min(...shares) - TEAR_GAP / lengthOf(arrow);
+  return [arrow[0], pointAlong(arrow, Math.max(0, end))];
 }
 
 const wiresOf = ({ tail, arrow }: Placed): Segment[] => (tail === undefined ? [arrow] : [tail, arrow]);
@@ -209,17 +206,17 @@ function costOfCrossings(placed: Placed, around: Surroundings, others: readonly 
   const wires = wiresOf(placed);
   const crosses = (segments: readonly Segment[], it: Rect) => segments.some((wire) => clip(wire, it) !== undefined);
   let cost = 0;
-  for (const [id, { card, bounds }] of around.nodes) {
+  for (const [id, { buttons, bounds }] of around.nodes) {
     if (id !== from && id !== to && crosses(wires, bounds)) cost += COST.throughNode;
-    else if (crosses(wires, { ...bounds, y: bounds.y - 1, height: card.y - bounds.y })) cost += COST.throughButtons;
+    else if (buttons.width > 0 && crosses(wires, grown(buttons, 1))) cost += COST.throughButtons;
   }
   for (const other of others) {
     if (other.envelope.from === from && other.envelope.to === to) continue;
-    if (crosses(wires, other.rect)) cost += COST.throughEnvelope;
-    if (crosses(wiresOf(other), rect)) cost += COST.throughEnvelope;
+    if (crosses(wires, grown(other.rect, CLEARANCE))) cost += COST.throughEnvelope;
+    if (crosses(wiresOf(other), grown(rect, CLEARANCE))) cost += COST.throughEnvelope;
   }
   const { tear } = around;
-  if (tear === undefined) return cost;
-  const isBeyond = sideOf(centreOf(rect), tear) * sideOf(centreOf(nodeAt(from, around).card), tear) < 0;
-  return isBeyond || crosses([tear], rect) ? cost + COST.onTear : cost;
+  const isTorn = crosses(tear, grown(rect, TEAR_GAP));
+  const isBeyond = wires.some((wire) => tear.some((piece) => crossing(wire, piece) !== undefined));
+  return isTorn || isBeyond ? cost + COST.onTear : cost;
 }

@@ -39,12 +39,26 @@ export function gapBetween(a: Rect, b: Rect): number {
 export const isInside = ({ x, y, width, height }: Rect, box: Size): boolean =>
   x >= 0 && y >= 0 && x + width <= box.width && y + height <= box.height;
 
-export const cornersOf = ({ x, y, width, height }: Rect): Point[] => [
-  { x, y },
-  { x: x + width, y },
-  { x, y: y + height },
-  { x: x + width, y: y + height },
-];
+export const grown = ({ x, y, width, height }: Rect, by: number): Rect => ({
+  x: x - by,
+  y: y - by,
+  width: width + 2 * by,
+  height: height + 2 * by,
+});
+
+/** The distance from the line: positive on its left, and negative on its right. */
+export function sideOf({ x, y }: Point, line: Segment): number {
+  const [from, to] = line;
+  return ((x - from.x) * (to.y - from.y) - (y - from.y) * (to.x - from.x)) / Math.max(1, lengthOf(line));
+}
+
+/** The share of the first segment at which it crosses the second. Undefined if it does not. */
+export function crossing(one: Segment, other: Segment): number | undefined {
+  const atStart = sideOf(one[0], other);
+  const atEnd = sideOf(one[1], other);
+  const crosses = atStart * atEnd < 0 && sideOf(other[0], one) * sideOf(other[1], one) <= 0;
+  return crosses ? atStart / (atStart - atEnd) : undefined;
+}
 
 /** The shares of the segment at which it enters and leaves the rectangle (Liang–Barsky). Undefined if it misses. */
 export function clip(

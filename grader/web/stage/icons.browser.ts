@@ -20,7 +20,8 @@ const shapes = {
   first: svg`<path d="M5 5v14M19 5l-9 7 9 7z"/>`,
   play: svg`<path d="M7 4v16l13-8z" fill="currentColor" stroke-width="1"/>`,
   pause: svg`<path d="M8 5v14M16 5v14" stroke-width="3.4"/>`,
-  violated: svg`<path d="M8 2h8l6 6v8l-6 6H8l-6-6V8z" stroke-width="2"/><path d="M12 7v6M12 17v.1" stroke-width="2.8"/>`,
+  violated: svg`<path d="M8 2h8l6 6v8l-6 6H8l-6-6V8z" stroke-width="2"/>
+    <path d="M12 7v6M12 17v.1" stroke-width="2.8"/>`,
   held: svg`<path d="M12 2l8 3v7c0 5-4 8.5-8 10-4-1.5-8-5-8-10V5z" stroke-width="2"/>
     <path d="m8.5 12 2.5 2.5 4.5-5"/>`,
 };

@@ -7,16 +7,15 @@ import {
   type Arrangement,
   arrangeTaller,
   arrangeWithin,
-  boundsOf,
-  cardOf,
   inColumn,
   type NodeSize,
+  rectsOf,
   stillFits,
 } from './arrange.ts';
 import type { Form } from './card.browser.ts';
 import { envelopeIn, nodeIn } from './elements.browser.ts';
 import { type Placed, placeEnvelopes, type Surroundings, spotNear } from './envelopes.ts';
-import type { Rect, Size } from './geometry.ts';
+import { pointAlong, type Rect, type Size } from './geometry.ts';
 import { type Listing, listMessages } from './listing.ts';
 import type { Scene, SceneMessage } from './scene.ts';
 import { isCut, tearOf } from './tear.ts';
@@ -161,11 +160,14 @@ export class Placement {
       const element = nodeIn(this.drawing, id);
       const heightOf = (selector: string) => element?.querySelector<HTMLElement>(selector)?.offsetHeight ?? 0;
       const buttons = heightOf(':scope > .stage-moves');
+      const firstButton = element?.querySelector<HTMLElement>(':scope > .stage-moves > *');
+      const buttonsWidth = firstButton ? (firstButton.parentElement?.offsetWidth ?? 0) - firstButton.offsetLeft : 0;
       const crown = isColumn && place > 0 ? 0 : CROWN_HEIGHT[form];
       return {
         id,
         width: element?.offsetWidth ?? 0,
         height: grown(`memory ${id}`, heightOf('.stage-memory')) + grown(`disk ${id}`, heightOf('.stage-disk')),
+        buttonsWidth,
         above: grown(`above ${id}`, Math.max(crown, buttons === 0 ? 0 : buttons + BUTTON_GAP)),
         below: grown(`below ${id}`, Math.max(isColumn ? COLUMN_GAP : 0, heightOf('.stage-below'))),
       };
@@ -185,16 +187,14 @@ export class Placement {
     this.placedFor = inputs;
 
     const { width, height } = arrangement;
-    const cards = new Map(sizes.map((it) => [it.id, cardOf(it, arrangement)]));
-    const nodes = new Map(
-      sizes.map((it) => [it.id, { card: cardOf(it, arrangement), bounds: boundsOf(it, arrangement) }]),
-    );
-    const tear = isColumn ? undefined : tearOf(cards, cuts, arrangement);
+    const nodes = new Map(sizes.map((it) => [it.id, rectsOf(it, arrangement)]));
+    const cards = new Map([...nodes].map(([id, { card }]) => [id, card]));
+    const tear = isColumn ? [] : tearOf(cards, cuts, arrangement);
     const obstacles: Rect[] = [];
     this.around = { width, height, nodes, obstacles, tear, isColumn };
     for (const button of buttons) {
       const name = button.dataset.button ?? '';
-      const wanted = name === 'heal' && tear !== undefined ? tear[0] : { x: width, y: height };
+      const wanted = name === 'heal' && tear[0] !== undefined ? pointAlong(tear[0], 0.5) : { x: width, y: height };
       const spot = spotNear(wanted, sizeOf(button), this.around);
       this.buttons.set(name, spot);
       obstacles.push(spot);

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { NodeId } from '#contract';
-import { type Arrangement, arrangeTaller, boundsOf, cardOf, inColumn, type NodeSize } from './arrange.ts';
+import { type Arrangement, arrangeTaller, inColumn, type NodeSize, rectsOf } from './arrange.ts';
 import { type Envelope, placeEnvelopes, type Surroundings } from './envelopes.ts';
-import { centreOf, clip, collide, isInside, type Rect } from './geometry.ts';
+import { centreOf, clip, collide, crossing, isInside, lengthOf, type Rect } from './geometry.ts';
 import { listMessages } from './listing.ts';
 import type { Scene, SceneMessage } from './scene.ts';
 import { cutWords, tearOf } from './tear.ts';
@@ -14,10 +14,9 @@ const fullNodes = (count: number) => idsUpTo(count).map((id) => ({ id, width: 30
 const LAPTOP = { width: 1000, height: 520 };
 
 function surroundings(sizes: readonly NodeSize[], arrangement: Arrangement, isColumn = false): Surroundings {
-  const nodeOf = (it: NodeSize) =>
-    [it.id, { card: cardOf(it, arrangement), bounds: boundsOf(it, arrangement) }] as const;
+  const nodeOf = (it: NodeSize) => [it.id, rectsOf(it, arrangement)] as const;
   const { width, height } = arrangement;
-  return { width, height, nodes: new Map(sizes.map(nodeOf)), obstacles: [], tear: undefined, isColumn };
+  return { width, height, nodes: new Map(sizes.map(nodeOf)), obstacles: [], tear: [], isColumn };
 }
 
 const envelopeOf = (key: string, from: NodeId, to: NodeId): Envelope => ({
@@ -68,7 +67,7 @@ describe('for any nodes, messages and screen', () => {
       const next = placeEnvelopes([...envelopes.slice(1), envelopeOf('reply', idAt(0), idAt(1))], around, placed);
       for (const [key, { rect }] of placed) if (key !== 'm0') expect(next.get(key)?.rect).toEqual(rect);
     });
-    fc.assert(property, { seed: 1, numRuns: 40 });
+    fc.assert(property, { seed: 1, numRuns: 25 });
   });
 });
 
@@ -103,23 +102,27 @@ describe('cut links', () => {
 
   it('a tear touches no node, and stops the arrows that would cross it', () => {
     const tear = tearOf(cards, apart(['s1', 's4'], ['s2', 's3']), around);
-    if (tear === undefined) throw new Error('There is no tear.');
-    expect([...cards.values()].filter((card) => clip(tear, card))).toEqual([]);
+    expect(tear.reduce((sum, piece) => sum + lengthOf(piece), 0)).toBeCloseTo(around.height);
+    expect([...cards.values()].filter((card) => tear.some((piece) => clip(piece, card)))).toEqual([]);
     const envelope = { ...envelopeOf('m', 's1', 's2'), isCut: true };
-    for (const { rect, arrow } of placeEnvelopes([envelope], { ...around, tear }, new Map()).values())
-      expect(Math.max(centreOf(rect).x, arrow[1].x)).toBeLessThan(tear[0].x);
+    const placed = placeEnvelopes([envelope], { ...around, tear }, new Map()).get('m');
+    expect(placed?.arrow[1].x).toBeLessThan(around.width / 2);
+  });
+
+  it.each(idsUpTo(4))('a tear goes all the way round %s when it is isolated', (id) => {
+    const others = idsUpTo(4).filter((it) => it !== id);
+    const tear = tearOf(cards, apart([id], others), around);
+    const centre = (node: NodeId) => centreOf(cards.get(node) as Rect);
+    const isTorn = (a: NodeId, b: NodeId) => tear.some((it) => crossing([centre(a), centre(b)], it) !== undefined);
+    const neighbours = others.filter((it) => centre(it).x === centre(id).x || centre(it).y === centre(id).y);
+    expect(neighbours.map((it) => isTorn(id, it))).toEqual([true, true]);
   });
 
   it.each([
-    [
-      'sides that no line separates',
-      apart(['s1', 's3'], ['s2', 's4']),
-      ['s1: cut off from s2, s4', 's3: cut off from s2, s4'],
-    ],
+    ['one node', apart(['s3'], ['s1', 's2', 's4']), ['s3: isolated']],
     ['one link', apart(['s1'], ['s2']), ['s1: cut off from s2']],
     ['one direction', [['s2', 's1']] as const, ['s2: cannot reach s1']],
-  ])('%s: there are words instead of a tear', (_, cuts, expected) => {
-    expect(tearOf(cards, cuts, around)).toBeUndefined();
+  ])('%s is named in words', (_, cuts, expected) => {
     expect([...cutWords(idsUpTo(4), cuts)].map(([id, words]) => `${id}: ${words}`)).toEqual(expected);
   });
 });

@@ -30,6 +30,7 @@ class StageView implements Controller {
 
   constructor() {
     Object.assign(this.root, { className: 'stage-view', role: 'group', ariaLabel: 'The cluster' });
+    this.content.className = 'stage-content';
     this.root.append(this.content, this.popup.element);
     this.root.addEventListener('keydown', (event) => {
       if (event.repeat && event.key === 'Enter') event.preventDefault(); // a held key would make move after move

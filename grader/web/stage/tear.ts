@@ -1,60 +1,57 @@
-/** Shows which links are cut: as one tear across the stage if there is such a line, and otherwise in words. */
+/** Shows which links are cut: as a tear between neighbours, and in words, because a tear cannot show every cut. */
 import type { NodeId } from '#contract';
-import { clip, cornersOf, type Point, pointAlong, type Rect, type Segment, type Size } from './geometry.ts';
+import { centreOf, clip, type Point, pointAlong, type Rect, type Segment, type Size } from './geometry.ts';
 import type { Scene } from './scene.ts';
 
 type Cuts = Scene['cuts'];
 
-const DIRECTIONS = 48;
-/** The room that a tear needs between the two sides. */
-const TEAR_WIDTH = 16;
-
 export const isCut = (cuts: Cuts, from: NodeId, to: NodeId): boolean => cuts.some(([a, b]) => a === from && b === to);
 
-/** The smaller side comes first. Undefined unless exactly the links between two sides are cut, in both directions. */
-function sidesOf(ids: readonly NodeId[], cuts: Cuts): readonly [NodeId[], NodeId[]] | undefined {
-  const [first] = ids;
-  const far = ids.filter((id) => first !== undefined && isCut(cuts, first, id));
-  const near = ids.filter((id) => !far.includes(id));
-  const isExact = ids.every((a) => ids.every((b) => isCut(cuts, a, b) === (far.includes(a) !== far.includes(b))));
-  if (far.length === 0 || !isExact) return undefined;
-  return far.length < near.length ? [far, near] : [near, far];
+/**
+ * Each point of the stage belongs to the nearest node (a Voronoi diagram). The tear consists of the borders between
+ * nodes whose link is cut in both directions, so it bends round a node that is isolated.
+ */
+export function tearOf(cards: ReadonlyMap<NodeId, Rect>, cuts: Cuts, box: Size): Segment[] {
+  const all = [...cards.values()];
+  // Nodes are wider than they are high, so distances count as if the stage were squeezed to make them square.
+  const squeeze = all.reduce((sum, it) => sum + it.height, 0) / all.reduce((sum, it) => sum + it.width, 0);
+  const sites = [...cards].map(([id, card]) => ({ id, x: squeeze * centreOf(card).x, y: centreOf(card).y }));
+  const squeezed = { x: 0, y: 0, width: squeeze * box.width, height: box.height };
+  return sites.flatMap((one, place) =>
+    sites.slice(0, place).flatMap((other): Segment[] => {
+      if (!isCut(cuts, one.id, other.id) || !isCut(cuts, other.id, one.id)) return [];
+      const rest = sites.filter((it) => it !== one && it !== other);
+      const border = borderOf(one, other, rest, squeezed);
+      const stretched = ({ x, y }: Point) => ({ x: x / squeeze, y });
+      return border === undefined ? [] : [[stretched(border[0]), stretched(border[1])]];
+    }),
+  );
 }
 
-/** The straight line through the widest gap between the sides of a partition, from edge to edge of the stage. */
-export function tearOf(nodes: ReadonlyMap<NodeId, Rect>, cuts: Cuts, box: Size): Segment | undefined {
-  const sides = sidesOf([...nodes.keys()], cuts);
-  if (sides === undefined) return undefined;
-  const cornersIn = (side: readonly NodeId[]) =>
-    [...nodes].flatMap(([id, it]) => (side.includes(id) ? cornersOf(it) : []));
-  let best: { normal: Point; distance: number; gap: number } | undefined;
-  for (let turn = 0; turn < DIRECTIONS; turn++) {
-    const angle = (2 * Math.PI * turn) / DIRECTIONS;
-    const normal = { x: Math.cos(angle), y: Math.sin(angle) };
-    const distanceOf = ({ x, y }: Point) => x * normal.x + y * normal.y;
-    const end = Math.max(...cornersIn(sides[0]).map(distanceOf));
-    const start = Math.min(...cornersIn(sides[1]).map(distanceOf));
-    if (start - end > (best?.gap ?? TEAR_WIDTH)) best = { normal, distance: (start + end) / 2, gap: start - end };
+/** The points in the box that are equally far from `one` and `other`, and no nearer to any of the rest. */
+function borderOf(one: Point, other: Point, rest: readonly Point[], box: Rect): Segment | undefined {
+  const middle = pointAlong([one, other], 0.5);
+  const reach = box.width + box.height;
+  const at = (far: number) => ({ x: middle.x + far * (other.y - one.y), y: middle.y - far * (other.x - one.x) });
+  const bisector = [at(-reach), at(reach)] as const;
+  let { enters = 1, leaves = 0 } = clip(bisector, box) ?? {};
+  const squaredDistance = (a: Point, b: Point) => (a.x - b.x) ** 2 + (a.y - b.y) ** 2;
+  for (const third of rest) {
+    // Positive where the third node is nearer. It changes linearly along the bisector.
+    const leadAt = (point: Point) => squaredDistance(point, one) - squaredDistance(point, third);
+    const atStart = leadAt(bisector[0]);
+    const atEnd = leadAt(bisector[1]);
+    if (atStart > 0 && atEnd > 0) return undefined;
+    if (atStart > 0) enters = Math.max(enters, atStart / (atStart - atEnd));
+    if (atEnd > 0) leaves = Math.min(leaves, atStart / (atStart - atEnd));
   }
-  if (best === undefined) return undefined;
-
-  const { normal, distance } = best;
-  const far = box.width + box.height;
-  const at = (along: number) => ({
-    x: distance * normal.x - along * normal.y,
-    y: distance * normal.y + along * normal.x,
-  });
-  const line = [at(-far), at(far)] as const;
-  const inside = clip(line, { x: 0, y: 0, width: box.width, height: box.height });
-  return inside && [pointAlong(line, inside.enters), pointAlong(line, inside.leaves)];
+  return enters < leaves ? [pointAlong(bisector, enters), pointAlong(bisector, leaves)] : undefined;
 }
 
-/** Node → "cut off from s2, s3". Each cut is named at one of its ends, and a partition on its smaller side. */
+/** Node → "cut off from s2, s3". A link that is cut in both directions is named at the end that has more cuts. */
 export function cutWords(ids: readonly NodeId[], cuts: Cuts): Map<NodeId, string> {
-  const sides = sidesOf(ids, cuts);
   const cutCount = (id: NodeId) => cuts.filter((link) => link.includes(id)).length;
   const isNamedAt = (node: NodeId, other: NodeId) => {
-    if (sides !== undefined) return sides[0].includes(node);
     const lead = cutCount(node) - cutCount(other);
     return lead === 0 ? ids.indexOf(node) < ids.indexOf(other) : lead > 0;
   };
@@ -62,13 +59,14 @@ export function cutWords(ids: readonly NodeId[], cuts: Cuts): Map<NodeId, string
   for (const node of ids) {
     const unreachable = ids.filter((other) => isCut(cuts, node, other));
     const oneWay = unreachable.filter((other) => !isCut(cuts, other, node));
-    const bothWays = unreachable.filter((other) => isCut(cuts, other, node) && isNamedAt(node, other));
-    const others = bothWays.length > 2 && bothWays.length === ids.length - 1 ? 'all others' : bothWays.join(', ');
+    const bothWays = unreachable.filter((other) => isCut(cuts, other, node));
+    const named = bothWays.filter((other) => isNamedAt(node, other));
     const clauses = [
-      ...(bothWays.length > 0 ? [`cut off from ${others}`] : []),
+      ...(named.length > 0 ? [`cut off from ${named.join(', ')}`] : []),
       ...(oneWay.length > 0 ? [`cannot reach ${oneWay.join(', ')}`] : []),
     ];
-    if (clauses.length > 0) words.set(node, clauses.join('; '));
+    if (bothWays.length > 1 && bothWays.length === ids.length - 1) words.set(node, 'isolated');
+    else if (clauses.length > 0) words.set(node, clauses.join('; '));
   }
   return words;
 }

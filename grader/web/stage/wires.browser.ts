@@ -29,9 +29,9 @@ export function wires(
       <path d="${tail === undefined ? '' : pathOf(tail)}${pathOf(shaft)}"/>
       <polygon points="0,0 -13,-7 -13,7" transform="translate(${to.x} ${to.y}) rotate(${degrees})"/></g>`;
   };
-  const tear = around?.tear;
+  const tear = (piece: Segment) => svg`<path class="stage-tear" d="${zigzag(piece, -4)}${zigzag(piece, 4)}"/>`;
   return html`<svg class="stage-wires" aria-hidden="true">${around && blame ? join(around, blame) : nothing}
-    ${tear === undefined ? nothing : svg`<path class="stage-tear" d="${zigzag(tear, -4)}${zigzag(tear, 4)}"/>`}
+    ${around?.tear.map(tear)}
     ${repeat(placed, ([key]) => key, wire)}</svg>`;
 }
 
