@@ -1,4 +1,5 @@
 import { errorMessage } from '../../grading/course/errors.ts';
+import { loadLesson } from '../../grading/loader/load-lesson.ts';
 import { loadPlayground } from '../../grading/loader/load-playground.ts';
 import { type ProgramSource, readProgram } from '../../grading/loader/read-program.ts';
 import type { Alternative } from '../../grading/loader/variants.ts';
@@ -49,6 +50,9 @@ export async function checkPlayground(
   for (const problem of stageCheck.problems) say(false, `tests/stage.ts: ${problem}`);
 
   for (const { id } of lab.playground.menu.challenges) {
+    const { step } = lab.playground.challenge(id);
+    if (step !== undefined && !loadLesson(manifest.id).steps.some((it) => it.id === step))
+      say(false, `challenge ${id}: the lesson has no step ${step}`);
     try {
       const searched = await searchChallenge(lab, id);
       say(true, `challenge ${id}: it can be won in ${searched.answer.length} moves`);

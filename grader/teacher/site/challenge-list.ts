@@ -3,6 +3,7 @@ import type { Manifest } from '../../grading/course/manifest.ts';
 import { chapterNumber, chaptersOfLab, isAppendix } from '../../grading/loader/chapters.ts';
 import { playgroundEntry } from '../../grading/loader/load-playground.ts';
 import { escaped } from '../../views/picture/svg-text.ts';
+import { buildLabel, stepFragment } from '../../web/playground/challenge/markup.ts';
 import { chapterOrigin, labOrigin, type SiteChallenge } from './challenge-box.ts';
 import { CHALLENGE_LIST, challengeAnchor, challengePath } from './challenge-paths.ts';
 import { challengesEntry } from './chapter-challenges.ts';
@@ -25,6 +26,8 @@ interface Topic {
 
 export interface ListedChallenge extends SiteChallenge {
   readonly topic: Topic;
+  /** For a lab's challenge: the address of its step of the lesson, from the site's root, and what its button says. */
+  readonly build?: { readonly page: string; readonly fragment: string; readonly text: string };
 }
 
 interface Definition {
@@ -64,7 +67,9 @@ export async function listChallenges(
         anchor: undefined,
         place: site.notes.length,
       };
-      released.push({ ...challenge, topic });
+      const text = buildLabel(origin.number, defined.step);
+      const build = { page: lesson.page, fragment: fragmentOf(site, lesson.text, defined.step), text };
+      released.push({ ...challenge, topic, build });
     }
   }
   for (const { chapter } of site.notes.filter(({ language }) => language === 'en')) {
@@ -77,6 +82,16 @@ export async function listChallenges(
   }
   problems.push(...definitions.flatMap((it) => problemsOfId(it, definitions)));
   return released.filter(({ id }) => canNamePage(id)).sort(easierFirst);
+}
+
+/** Without an editor, a lesson is an ordinary page, whose headings have the anchors that GitHub would give them. */
+function fragmentOf({ editor }: Site, lesson: string, step: string | undefined): string {
+  if (editor !== 'none' || step === undefined) return stepFragment(step);
+  const [, heading = ''] = new RegExp(`^### (${step} .*)`, 'm').exec(lesson) ?? [];
+  return `#${heading
+    .toLowerCase()
+    .replace(/[^\w -]/g, '')
+    .replaceAll(' ', '-')}`;
 }
 
 const tutorialRank = ({ tutorial }: ListedChallenge): number => (tutorial === undefined ? 1 : 0);

@@ -5,7 +5,14 @@ import { challengeMain } from '../../web/playground/challenge/markup.ts';
 import { playCommand, statementOf } from './challenge-box.ts';
 import type { ListedChallenge } from './challenge-list.ts';
 import { LIST_SUMMARY, LIST_TITLE, listPage, shippedIn } from './challenge-list-page.ts';
-import { CHALLENGE_LIST, challengePath, graphScript, type OwnPageData, workerScript } from './challenge-paths.ts';
+import {
+  CHALLENGE_LIST,
+  challengePath,
+  fixKitScript,
+  graphScript,
+  type OwnPageData,
+  workerScript,
+} from './challenge-paths.ts';
 import { documentOf, frame, HOME_PAGE, type Site } from './pages.ts';
 import { hrefOf } from './rendering.ts';
 import { wordsIn } from './words.ts';
@@ -52,8 +59,14 @@ ${statementOf(challenge)}${playCommand(challenge, wordsIn.en)}<p class="turns">$
     return frame(site, { page, language: 'en' }, title, main);
   }
   const [worker, graph] = [hrefOf(page, workerScript(origin.folder)), hrefOf(page, graphScript(origin.folder, id))];
-  const data: OwnPageData = { id, place, worker, graph };
-  const links = [link('home', hrefOf(page, HOME_PAGE), site.home.title), list, ...turns];
+  const fixKit = site.editor === undefined ? undefined : hrefOf(page, fixKitScript(origin.folder));
+  const data: OwnPageData = { id, place, worker, graph, fixKit };
+  const { build } = challenge;
+  const last =
+    build === undefined
+      ? link('build', hrefOf(page, topic.page) + anchor, `Read on in chapter ${origin.number}`)
+      : link('build', hrefOf(page, build.page) + build.fragment, build.text);
+  const links = [link('home', hrefOf(page, HOME_PAGE), site.home.title), list, ...turns, last];
   const body = `${challengeMain(challenge, `<nav>${links.join('\n')}</nav>`)}\n${dataScript(data)}`;
   const policy = { loadsFiles: true, runsPrograms: true };
   return documentOf(

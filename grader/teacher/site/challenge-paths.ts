@@ -13,6 +13,12 @@ export const workerScript = (folder: string): string => `${folder}/challenges.js
 /** The script with one challenge's `ChallengeData`. */
 export const graphScript = (folder: string, id: string): string => `${folder}/graphs/${id}.js`;
 
+/** The script with the `FixKit` of a lab or a chapter. */
+export const fixKitScript = (folder: string): string => `${folder}/fixes.js`;
+
+/** The script that uses it. */
+export const FIXER_SCRIPT = 'assets/editor/fixer.js';
+
 /** What a challenge's own page tells its script. */
 export interface OwnPageData {
   readonly id: string;
@@ -21,4 +27,6 @@ export interface OwnPageData {
   /** The addresses of its `workerScript` and its `graphScript`. */
   readonly worker: string;
   readonly graph: string;
+  /** The address of its `fixKitScript`. Undefined if this edition has no compiler. */
+  readonly fixKit: string | undefined;
 }

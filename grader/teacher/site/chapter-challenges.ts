@@ -5,9 +5,10 @@ import { cachedBundle } from '../../grading/sandbox/process/bundle-cache.mjs';
 import type { SearchedChallenge } from '../../web/playground/challenge/search.ts';
 import { checkRepair } from '../../web/playground/fix/check-repair.ts';
 import type { FlawedProgram } from '../../web/playground/fix/flawed-program.ts';
+import { type FixKit, type ShownRepair, shownRepair } from '../../web/playground/fix/page-data.ts';
 import { buildFlawed, readFlawed } from '../../web/playground/fix/read-flawed.ts';
 import { PlaygroundLab } from '../../web/playground/lab.ts';
-import { cachedSearch, challengeWorkerCode } from '../../web/playground/load-lab.ts';
+import { cachedSearch, challengeWorkerCode, fixWorkerCode } from '../../web/playground/load-lab.ts';
 import type { PlayableChallenges } from '../../web/playground/page-data.ts';
 import { type ChapterChallenge, definitionsOf, protocolOf } from './figures/challenge.ts';
 import { ownProgram } from './figures/own-program.ts';
@@ -49,13 +50,24 @@ export async function searchChallenge(
 const flawedProgram = (root: string, chapter: string, challenge: ChapterChallenge): FlawedProgram =>
   readFlawed(root, `lectures/${chapter}`, { ...challenge, protocol: protocolOf(challenge) });
 
+/** Source code that declares `definitions`, the chapter's `LabDefinitions`. */
+const definitionsSource = (chapter: string): string =>
+  `import { definitionsOf } from ${specifierOf(new URL('./figures/challenge.ts', import.meta.url))};
+import { challenges } from ${JSON.stringify(`./${challengesEntry(chapter)}`)};
+const definitions = definitionsOf(${JSON.stringify(chapter)}, challenges);`;
+
+/** Undefined if none of the chapter's challenges can be fixed. Throws a CourseError. */
+export async function chapterFixKit(root: string, chapter: string): Promise<FixKit | undefined> {
+  const fixable = (await loadChallenges(root, chapter)).filter(({ repair }) => repair !== undefined);
+  if (fixable.length === 0) return undefined;
+  const programs = Object.fromEntries(fixable.map((it) => [it.id, flawedProgram(root, chapter, it)]));
+  return { programs, workerCode: await fixWorkerCode(definitionsSource(chapter), root) };
+}
+
 /** Throws a CourseError. */
 export async function buildChallenges(root: string, chapter: string): Promise<PlayableChallenges> {
   const challenges = await loadChallenges(root, chapter);
-  const source = `import { definitionsOf } from ${specifierOf(new URL('./figures/challenge.ts', import.meta.url))};
-import { challenges } from ${JSON.stringify(`./${challengesEntry(chapter)}`)};
-const definitions = definitionsOf(${JSON.stringify(chapter)}, challenges);`;
-  const workerCode = await challengeWorkerCode(source, root);
+  const workerCode = await challengeWorkerCode(definitionsSource(chapter), root);
   // A graph depends on the programs, which are in the worker's code, and on the search, which is not.
   const entry = `export * from ${specifierOf(new URL('../../web/playground/lab.ts', import.meta.url))};`;
   const checker = await cachedBundle({ entry, resolveDir: root, outFile: 'search.cjs' });
@@ -64,12 +76,15 @@ const definitions = definitionsOf(${JSON.stringify(chapter)}, challenges);`;
     ['search', checker.code],
   ]);
   const graphs: { [challenge: string]: string } = {};
+  const repairs: { [challenge: string]: ShownRepair } = {};
   for (const challenge of challenges) {
-    const files = Object.entries(challenge.repair ? flawedProgram(root, chapter, challenge).files : {});
+    const flawed = challenge.repair && flawedProgram(root, chapter, challenge);
+    if (challenge.repair && flawed) repairs[challenge.id] = shownRepair(challenge.repair, flawed);
+    const files = Object.entries(flawed?.files ?? {});
     const search = async () => (await searchChallenge(root, chapter, challenge)).graph;
     const graph = await cachedSearch(challenge.id, new Map([...inputs, ...files]), search);
     graphs[challenge.id] = graph.toString('base64');
   }
   const { menu } = new PlaygroundLab(definitionsOf(chapter, challenges));
-  return { menu, workerCode, graphs };
+  return { menu, workerCode, graphs, repairs };
 }

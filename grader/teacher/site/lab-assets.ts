@@ -36,6 +36,7 @@ const editorFiles = {
     workerBundle(`import ${specifierOf(new URL('../../web/editor/compiler-worker.browser.ts', import.meta.url))};`, {
       esbuild: 'esbuild-wasm',
     }),
+  'fixer.js': () => bundle(new URL('./challenge-fixer.browser.ts', import.meta.url)),
   'esbuild.wasm.gz': () => gzipped(readFileSync(resolve('esbuild-wasm/esbuild.wasm'))),
   'types.js.gz': async () => gzipped(await typesWorker()),
   'types.json.gz': () => gzipped(JSON.stringify(declarations())),
@@ -45,6 +46,11 @@ const built = new Once<string, string | Uint8Array>();
 /** The files that the pages of all labs use. */
 export const editorAssets: Assets = new Map(
   Object.entries(editorFiles).map(([name, make]) => [`assets/editor/${name}`, () => built.get(name, make)]),
+);
+
+/** Those of them that a challenge needs in order to compile a fix. */
+export const compilerAssets: Assets = new Map(
+  [...editorAssets].filter(([path]) => /\/(compiler\.js|fixer\.js|esbuild\.wasm\.gz)$/.test(path)),
 );
 
 /** The paths in the site of the scripts that only this lab's page uses. */

@@ -8,10 +8,11 @@ import type { Playground } from '../../grading/course/playground.ts';
 import { CompileError } from '../../grading/loader/course-modules.ts';
 import { loadPlayground, playgroundEntry } from '../../grading/loader/load-playground.ts';
 import type { ChallengeGraph } from '../../web/playground/challenge/game.ts';
-import { graphFile, loadLab, playableChallenges } from '../../web/playground/load-lab.ts';
+import type { FixKit } from '../../web/playground/fix/page-data.ts';
+import { graphFile, labFixKit, loadLab, playableChallenges } from '../../web/playground/load-lab.ts';
 import type { PlayableChallenges } from '../../web/playground/page-data.ts';
-import { graphScript, workerScript } from './challenge-paths.ts';
-import { buildChallenges, challengesEntry, loadChallenges } from './chapter-challenges.ts';
+import { fixKitScript, graphScript, workerScript } from './challenge-paths.ts';
+import { buildChallenges, challengesEntry, chapterFixKit, loadChallenges } from './chapter-challenges.ts';
 import type { ChapterChallenge } from './figures/challenge.ts';
 import type { LiveCluster } from './figures/live-cluster.ts';
 import { CLUSTER_SCRIPT, clusterEntry, clusterScript, loadCluster } from './home-cluster.ts';
@@ -73,6 +74,19 @@ export class Playgrounds {
     return files ?? new Map();
   }
 
+  /** Path in the site → content: what it takes to fix the lab's challenges. */
+  async labFixFiles(lab: Manifest, problems: Problem[]): Promise<Files> {
+    const kit = await reporting(playgroundEntry(lab.id), problems, async () => labFixKit(await loadLab(lab)));
+    return fixFilesOf(labAssets(lab.id), kit);
+  }
+
+  /** The same for a chapter's own challenges. */
+  async chapterFixFiles(chapter: string, problems: Problem[]): Promise<Files> {
+    const file = challengesEntry(chapter);
+    if (!existsSync(join(this.root, file))) return new Map();
+    return fixFilesOf(chapter, await reporting(file, problems, () => chapterFixKit(this.root, chapter)));
+  }
+
   /** Call this when a chapter's code may have changed. */
   forgetChapters(): void {
     this.clusters = new Once();
@@ -99,12 +113,15 @@ async function challengeFilesOf(manifest: Manifest): Promise<Files> {
 }
 
 /** Each graph has its own script, so that a reader downloads only the one that they play. */
-function scriptsOf(folder: string, { menu, workerCode, graphs }: PlayableChallenges): Files {
+function scriptsOf(folder: string, { menu, workerCode, graphs, repairs }: PlayableChallenges): Files {
   const files = new Map([[workerScript(folder), scriptOf(workerCode)]]);
   for (const text of menu.challenges)
-    files.set(graphScript(folder, text.id), scriptOf({ text, graph: graphs[text.id] }));
+    files.set(graphScript(folder, text.id), scriptOf({ text, graph: graphs[text.id], repair: repairs[text.id] }));
   return files;
 }
+
+const fixFilesOf = (folder: string, kit: FixKit | undefined): Files =>
+  new Map(kit === undefined ? [] : [[fixKitScript(folder), scriptOf(kit)]]);
 
 /** For `load.browser.ts`. */
 const scriptOf = (data: unknown): string => `document.currentScript.data=${JSON.stringify(data)}\n`;

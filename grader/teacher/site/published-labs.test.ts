@@ -9,6 +9,7 @@ vi.mock(import('./lab-page.ts'), () => ({ labPage: () => '' }));
 vi.mock(import('./lab-assets.ts'), async (original) => ({
   ...(await original()),
   editorAssets: new Map(),
+  compilerAssets: new Map(),
   buildLab: vi.fn(),
 }));
 vi.mock(import('./assets.ts'), async (original) => ({ ...(await original()), siteAssets: new Map() }));

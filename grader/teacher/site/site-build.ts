@@ -16,12 +16,12 @@ import { COURSE_FILE } from '../course/entries.ts';
 import { type Assets, siteAssets } from './assets.ts';
 import { definesChallenges, type ListedChallenge, listChallenges } from './challenge-list.ts';
 import { challengePages, challengeSections } from './challenge-pages.ts';
-import { workerScript } from './challenge-paths.ts';
+import { fixKitScript, workerScript } from './challenge-paths.ts';
 import { type Edition, readEdition, type Sources, showsAnswers } from './edition.ts';
 import { type Figures, noFigures } from './figures.ts';
 import { homePage, type Invitation, leadOf, type ShownCluster } from './home.ts';
 import { CLUSTER_SCRIPT } from './home-cluster.ts';
-import { type BuiltLab, buildLab, editorAssets, workerPaths } from './lab-assets.ts';
+import { type BuiltLab, buildLab, compilerAssets, editorAssets, workerPaths } from './lab-assets.ts';
 import { labPage } from './lab-page.ts';
 import { leaksIn } from './leaks.ts';
 import { lessonData, withAllPassages } from './lesson.ts';
@@ -136,6 +136,7 @@ export class SiteBuild {
       this.clusterStep(),
       ...this.planChapterChallenges(),
       ...this.planChallenges(),
+      ...this.planFixes(),
       ...this.planEditor(),
     ];
   }
@@ -276,12 +277,16 @@ export class SiteBuild {
 
   /** Every edition has these, even the student copy's, because no command can play them. */
   private planChapterChallenges(): Step[] {
+    return this.runningChapters().map((chapter) => ({
+      mayMake: (path) => path === workerScript(chapter) || path.startsWith(`${chapter}/graphs/`),
+      make: () => this.shared.playgrounds.chapterFiles(chapter, this.found),
+    }));
+  }
+
+  private runningChapters(): string[] {
     return this.site.notes
       .filter(({ chapter, language, isReleased }) => language === 'en' && isReleased && this.simulates(chapter))
-      .map(({ chapter }) => ({
-        mayMake: (path) => path === workerScript(chapter) || path.startsWith(`${chapter}/graphs/`),
-        make: () => this.shared.playgrounds.chapterFiles(chapter, this.found),
-      }));
+      .map(({ chapter }) => chapter);
   }
 
   private simulates(chapter: string): boolean {
@@ -299,6 +304,28 @@ export class SiteBuild {
         return hasFiles ? playgrounds.challengeFiles(lab, this.found) : new Map();
       },
     }));
+  }
+
+  /** The site in the student copy has no compiler: it is opened from disk, where a page cannot load one. */
+  private planFixes(): Step[] {
+    const { playgrounds } = this.shared;
+    if (this.edition.editor === undefined || !this.site.hasChallenges) return [];
+    const labStep = (lab: Manifest): Step => ({
+      mayMake: (path) => path === fixKitScript(labAssets(lab.id)),
+      make: async () => {
+        const playground = await playgrounds.definition(lab, this.found);
+        return playground?.challenges?.some((it) => it.repair) ? playgrounds.labFixFiles(lab, this.found) : new Map();
+      },
+    });
+    const chapterStep = (chapter: string): Step => ({
+      mayMake: (path) => path === fixKitScript(chapter),
+      make: () => playgrounds.chapterFixFiles(chapter, this.found),
+    });
+    return [
+      ...assetSteps(compilerAssets),
+      ...this.runningLabs().map(labStep),
+      ...this.runningChapters().map(chapterStep),
+    ];
   }
 
   /** Replaces each released lesson with a page to work in. In a student copy, `play` serves that page. */

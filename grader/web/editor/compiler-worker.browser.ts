@@ -5,7 +5,7 @@ import { initialize } from 'esbuild';
 import { type BuildCache, buildProgram } from '../../grading/compiler/build-program.ts';
 import { usablePart } from '../../grading/judge/lab/lab-job.ts';
 import { hashedText } from '../../grading/loader/program-files.ts';
-import { answerCommands } from './answer.browser.ts';
+import { answerCommands } from '../page/answer.browser.ts';
 import type { CompilerCommand } from './lab-data.ts';
 
 const cache: BuildCache = new Map();

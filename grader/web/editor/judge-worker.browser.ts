@@ -8,7 +8,7 @@ import type { LabJob } from '../../grading/judge/lab/lab-job.ts';
 import { reportOf } from '../../grading/judge/lab/lab-report.ts';
 import { localRunner } from '../../grading/judge/workers/guest-runner.ts';
 import { loadSealed, sealRealm } from '../../grading/sandbox/guest/load-sealed.ts';
-import { answerCommands, tell } from './answer.browser.ts';
+import { answerCommands, tell } from '../page/answer.browser.ts';
 import type { JudgeCommand } from './lab-data.ts';
 
 /** The least time between two heartbeats, in ms. */

@@ -8,7 +8,7 @@ import { missingTypeBehind } from '../../grading/diagnostics/missing-types.ts';
 import { positionOf } from '../../grading/diagnostics/syntax.ts';
 import { Types } from '../../grading/diagnostics/types.ts';
 import type { Files } from '../lab/page-data.ts';
-import { answerCommands } from './answer.browser.ts';
+import { answerCommands } from '../page/answer.browser.ts';
 import { describeCompletion, describeName } from './descriptions.browser.ts';
 import type { Completions, EditorDiagnostics, TypesCommand } from './lab-data.ts';
 

@@ -1,12 +1,12 @@
 /** Downloads and drives the page's workers: the compiler, the judge and the type checker. */
 import type { Static, TSchema } from '@sinclair/typebox';
 import type { Asked } from '../../grading/judge/api.ts';
-import { matches } from '../../grading/judge/checked.ts';
 import { isEdited } from '../../grading/loader/program-files.ts';
 import type { Files, TestsDone } from '../lab/page-data.ts';
+import { Hung, WorkerClient, type Working } from '../page/worker-client.browser.ts';
+import { compilerClient, Downloads, matching } from './compiler.browser.ts';
 import {
   Built,
-  type CompilerCommand,
   type EntryPoint,
   type JudgeCommand,
   JudgeReply,
@@ -15,11 +15,6 @@ import {
   type TypesCommand,
   type TypesQuestion,
 } from './lab-data.ts';
-import { Hung, WorkerClient, type Working } from './worker-client.browser.ts';
-
-const matching = <Schema extends TSchema>(schema: Schema) => ({
-  isReply: (reply: unknown): reply is Static<Schema> => matches(schema, reply),
-});
 
 const hungText = (test: string) =>
   `Your program stopped responding${test && ` in the test ${test}`}, so it was terminated. The usual cause is a ` +
@@ -28,15 +23,15 @@ const hungText = (test: string) =>
 
 export class Workers {
   private readonly data: SiteLabData;
-  private readonly downloads = new Map<string, Promise<Blob>>();
-  private readonly compiler = new WorkerClient<CompilerCommand>(async () => {
-    const [script, wasm] = await Promise.all([this.editorAsset('compiler.js'), this.editorAsset('esbuild.wasm.gz')]);
-    return { script, first: { kind: 'load', wasm: await WebAssembly.compile(await wasm.arrayBuffer()) } };
-  });
+  private readonly downloads = new Downloads((path) => `${this.data.site}assets/${path}?v=${this.data.version}`);
+  private readonly compiler = compilerClient(this.downloads);
   private readonly judge = new WorkerClient<JudgeCommand>(async () => ({ script: await this.labAsset('judge.js') }));
   private readonly types = new WorkerClient<TypesCommand>(async () => {
-    await this.download('editor/esbuild.wasm.gz'); // a verdict matters more
-    const [script, json] = await Promise.all([this.editorAsset('types.js.gz'), this.editorAsset('types.json.gz')]);
+    await this.downloads.download('editor/esbuild.wasm.gz'); // a verdict matters more
+    const [script, json] = await Promise.all([
+      this.downloads.editorAsset('types.js.gz'),
+      this.downloads.editorAsset('types.json.gz'),
+    ]);
     return { script, first: { kind: 'load', ...JSON.parse(await json.text()) } };
   });
 
@@ -56,7 +51,7 @@ export class Workers {
 
   /** One of this lab's assets, as it is stored. */
   labAsset(name: string): Promise<Blob> {
-    return this.download(`labs/${this.data.manifest.id}/${name}`);
+    return this.downloads.download(`labs/${this.data.manifest.id}/${name}`);
   }
 
   build(files: Files, entries: readonly EntryPoint[]): Promise<Built> {
@@ -83,34 +78,5 @@ export class Workers {
   askTypes<Schema extends TSchema>(files: Files, question: TypesQuestion, schema: Schema): Promise<Static<Schema>> {
     const { manifest, readOnly } = this.data;
     return this.types.ask({ kind: 'ask', folder: `labs/${manifest.id}/`, files, readOnly, question }, matching(schema));
-  }
-
-  /** An asset of all labs, unpacked. A server may already have done that, by labelling a .gz file as compressed. */
-  private async editorAsset(name: string): Promise<Blob> {
-    const blob = await this.download(`editor/${name}`);
-    const [first, second] = new Uint8Array(await blob.slice(0, 2).arrayBuffer());
-    const isPacked = first === 0x1f && second === 0x8b;
-    const content = isPacked
-      ? await new Response(blob.stream().pipeThrough(new DecompressionStream('gzip'))).blob()
-      : blob;
-    return content.slice(0, content.size, 'text/javascript');
-  }
-
-  private download(path: string): Promise<Blob> {
-    const { site, version } = this.data;
-    const blob =
-      this.downloads.get(path) ??
-      fetch(`${site}assets/${path}?v=${version}`)
-        .then((response) => (response.ok ? response.blob() : Promise.reject()))
-        .catch(() => {
-          this.downloads.delete(path); // so that the next attempt tries again
-          throw new Error(
-            location.protocol === 'file:'
-              ? 'A page that is opened from disk cannot run programs. Put the site on a web server, or run: npx lockstep lectures'
-              : `The page could not download ${path}. Check your connection, and try again. Your code is safe.`,
-          );
-        });
-    this.downloads.set(path, blob);
-    return blob;
   }
 }

@@ -17,7 +17,7 @@ import { withWarnings } from '../../views/reports/diagnostics.ts';
 import { bundle } from '../page/bundle.ts';
 import { singleFilePage } from '../page/document.ts';
 import { contentTypeOf, EventStream, listenOnLoopback } from '../page/loopback.ts';
-import { challengePageAt } from '../playground/challenge/page.ts';
+import { challengeContentAt } from '../playground/challenge/page.ts';
 import type { PlayedRun } from '../playground/frame.ts';
 import { type LoadedLab, workerCode } from '../playground/load-lab.ts';
 import { pageProgram } from '../playground/page.ts';
@@ -67,10 +67,10 @@ export async function serve(options: ServeOptions): Promise<Serving> {
   const events = new EventStream<ServerEvent>();
   const grader = new Grader(options, events);
 
-  const contentAt = async (path: string): Promise<string | Uint8Array | undefined> => {
+  const contentAt = async (path: string, request: IncomingMessage): Promise<string | Uint8Array | undefined> => {
     if (path === 'index.html') return localPage(options);
     if (path === 'playground.js') return workerCode(lab.manifest, 'all');
-    return path.startsWith(SITE) ? siteFile(path.slice(SITE.length)) : challengePageAt(lab, path);
+    return path.startsWith(SITE) ? siteFile(path.slice(SITE.length)) : challengeContentAt(lab, path, request, 'lab');
   };
   const server = await listenOnLoopback(port, 'npx lockstep play', async (path, response, request) => {
     const send = (status: number, name: string, body: string | Uint8Array) =>
@@ -78,7 +78,7 @@ export async function serve(options: ServeOptions): Promise<Serving> {
     try {
       if (path === 'events') return events.add(response, await latest);
       if (path === 'grade') return send(200, 'outcome.json', JSON.stringify(await grader.answer(request, response)));
-      const content = await contentAt(path);
+      const content = await contentAt(path, request);
       if (content !== undefined) return send(200, path, content);
       return send(404, 'error.txt', 'There is no such page.');
     } catch (error) {

@@ -22,6 +22,7 @@ import { bundleEntry, specifierOf } from '../../grading/sandbox/process/bundle.t
 import { cachedBundle } from '../../grading/sandbox/process/bundle-cache.mjs';
 import type { SearchedChallenge } from './challenge/search.ts';
 import type { FlawedProgram } from './fix/flawed-program.ts';
+import { type FixKit, type ShownRepair, shownRepair } from './fix/page-data.ts';
 import { buildFlawed, readFlawed } from './fix/read-flawed.ts';
 import type { PlaygroundLab } from './lab.ts';
 import type { PlayableChallenges } from './page-data.ts';
@@ -81,6 +82,14 @@ export async function challengeWorkerCode(source: string, root: string): Promise
   const entry = `import { serveChallenges } from ${worker};
 ${source}
 serveChallenges(definitions);`;
+  return bundleWorker(entry, root);
+}
+
+/** The worker that runs a player's fix. The arguments are as above. */
+export async function fixWorkerCode(source: string, root: string): Promise<string> {
+  const entry = `import { serveFixes } from ${specifierOf(new URL('./fix/worker.browser.ts', import.meta.url))};
+${source}
+serveFixes(definitions);`;
   return bundleWorker(entry, root);
 }
 
@@ -150,6 +159,13 @@ export function flawedProgram({ manifest, playground }: LoadedLab, id: string): 
   return challenge.repair && readFlawed(courseRoot, `labs/${manifest.id}/tests`, challenge);
 }
 
+/** Undefined unless the challenge has a public program. Throws a CourseError. */
+export function repairOf(lab: LoadedLab, id: string): ShownRepair | undefined {
+  const { repair } = lab.playground.challenge(id);
+  const program = flawedProgram(lab, id);
+  return repair && program && shownRepair(repair, program);
+}
+
 function secretProgram({ manifest, playground }: LoadedLab, id: string): Program {
   const { variant } = playground.challenge(id);
   return readProgram(manifest.id, variant ? { kind: 'variant', id: variant } : { kind: 'solution' });
@@ -189,12 +205,26 @@ export async function cachedSearch(
 export const labChallengesWorker = (manifest: Manifest): Promise<string> =>
   challengeWorkerCode(definitionsSource(manifest, 'none'), courseRoot);
 
+export const labFixWorker = (manifest: Manifest): Promise<string> =>
+  fixWorkerCode(definitionsSource(manifest, 'none'), courseRoot);
+
+/** Undefined if none of the lab's challenges can be fixed. Throws a CourseError. */
+export async function labFixKit(lab: LoadedLab): Promise<FixKit | undefined> {
+  const programs: { [challenge: string]: FlawedProgram } = {};
+  for (const { id } of lab.playground.menu.challenges) {
+    const program = flawedProgram(lab, id);
+    if (program !== undefined) programs[id] = program;
+  }
+  return Object.keys(programs).length === 0 ? undefined : { programs, workerCode: await labFixWorker(lab.manifest) };
+}
+
 /** Throws a CourseError. */
 export async function playableChallenges(lab: LoadedLab): Promise<PlayableChallenges> {
   const { menu } = lab.playground;
   const graphs: { [challenge: string]: string } = {};
   for (const { id } of menu.challenges) graphs[id] = (await graphFile(lab, id)).toString('base64');
-  return { menu, workerCode: await labChallengesWorker(lab.manifest), graphs };
+  const repairs = Object.fromEntries(menu.challenges.map(({ id }) => [id, repairOf(lab, id)]));
+  return { menu, workerCode: await labChallengesWorker(lab.manifest), graphs, repairs };
 }
 
 /** Path → content, for the student copy: the state graphs of all challenges of these labs. Throws a CourseError. */

@@ -5,6 +5,7 @@ import type { Transcript } from '../../engine/trace/transcript.ts';
 import type { BuiltProgram } from '../../grading/compiler/program.ts';
 import type { Position } from './challenge/position.ts';
 import type { EventFilter } from './event-log.ts';
+import type { ShownRepair } from './fix/page-data.ts';
 import { Frame, type Moment, object, optional, type PlayedRun, SavedRun } from './frame.ts';
 import type { PageProgram } from './inputs.ts';
 import type { Menu } from './lab.ts';
@@ -16,6 +17,7 @@ export interface PlayableChallenges {
   readonly workerCode: string;
   /** Challenge → its state graph, gzipped, in base64. */
   readonly graphs: { readonly [challenge: string]: string };
+  readonly repairs: { readonly [challenge: string]: ShownRepair | undefined };
 }
 
 export interface PlaygroundPageData {

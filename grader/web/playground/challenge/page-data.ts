@@ -1,10 +1,12 @@
 /** What a challenge's page gets from the site's build, or from `lockstep play`. */
 import type { ChallengeText } from '../../../grading/course/playground.ts';
+import type { ShownRepair } from '../fix/page-data.ts';
 
 export interface ChallengeData {
   readonly text: ChallengeText;
   /** Gzipped, in base64. */
   readonly graph: string;
+  readonly repair?: ShownRepair | undefined;
 }
 
 export interface Link {
@@ -22,4 +24,16 @@ export interface ChallengePageData extends ChallengeData {
   readonly list?: (Link & { readonly place: string }) | undefined;
   readonly reading?: Link | undefined;
   readonly next?: Link | undefined;
+  /** Where a finished challenge leads: its step of the lab, or else its chapter. Without a page, it is a command. */
+  readonly build?: Link | { readonly text: string; readonly command: string } | undefined;
 }
+
+/** The data of a self-contained page. */
+export interface ChallengeFileData extends ChallengePageData {
+  /** Its server answers at `FIX_WORKER` and `compilePath`. */
+  readonly isServed?: boolean;
+}
+
+/** These paths are relative to the challenge's page. A POST to the second has the player's lines, and gets `Compiled`. */
+export const FIX_WORKER = 'fix-worker.js';
+export const compilePath = (challenge: string): string => `${challenge}.compiled.json`;

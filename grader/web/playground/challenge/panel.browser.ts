@@ -17,6 +17,8 @@ export interface PanelParts {
   readonly actions?: TemplateResult | undefined;
   /** A line of code for the strip that opens the sheet on a phone. */
   readonly strip?: string | undefined;
+  /** What that strip says after a win. Default: the number of moves. */
+  readonly summary?: string | undefined;
 }
 
 /** `links`: those of the top bar, for which a phone has no room there. */
@@ -54,7 +56,7 @@ function victory({ moral }: ShownText, position: Position): TemplateResult {
     ${moral === undefined ? nothing : html`<p>${withCode(moral)}</p>`}`;
 }
 
-function remedy({ fix, shipped }: ShownText) {
+export function remedy({ fix, shipped }: ShownText) {
   const section = (title: string, text: string | undefined) =>
     text === undefined ? nothing : html`<h3>${title}</h3><p>${withCode(text)}</p>`;
   return html`${section('What fixes it', fix)}
@@ -103,14 +105,14 @@ export function hintCard(controller: Controller) {
 }
 
 /** Only a phone shows it. */
-export function sheetStrip(controller: Controller, { own }: ScreenState, { strip }: PanelParts) {
+export function sheetStrip(controller: Controller, { own }: ScreenState, { strip, summary }: PanelParts) {
   const isWon = own.violation !== undefined;
   const task = strip === undefined ? html`<span>${withCode(controller.text.task)}</span>` : html`<code>${strip}</code>`;
   const label = strip === undefined ? 'The task' : 'Task and flaw';
   const kind = strip === undefined ? '' : 'has-flaw';
   return html`<button type="button" class="sheet-strip ${isWon ? 'is-won' : kind}"
     aria-expanded=${controller.isSheetOpen} @click=${() => controller.toggleSheet()}>
-    ${isWon ? html`<span>Broken in ${countOfMoves(own.moves)}</span>` : task}
+    ${isWon ? html`<span>${summary ?? `Broken in ${countOfMoves(own.moves)}`}</span>` : task}
     <b>${isWon ? 'Continue' : label}${icon('up')}</b>
   </button>`;
 }

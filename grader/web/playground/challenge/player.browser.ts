@@ -3,6 +3,8 @@ import { html, nothing, render } from 'lit-html';
 import { decodeBase64 } from '../../page/base64.ts';
 import { mark } from '../../page/mark.ts';
 import { svgElement } from '../../page/markup.browser.ts';
+import type { Fixer } from '../fix/fixer.browser.ts';
+import { FixPanel } from '../fix/panel.browser.ts';
 import type { ScreenState } from './controller.browser.ts';
 import type { PositionAfter, Replay } from './display.ts';
 import { fragmentOf, movesInFragment } from './link.ts';
@@ -12,6 +14,11 @@ import type { Position } from './position.ts';
 import { positionsFrom } from './positions.browser.ts';
 import { ChallengeProgress, countOfMoves } from './progress.ts';
 import { ChallengeView } from './view.browser.ts';
+
+export interface PlayerOptions extends ChallengePageData {
+  /** Undefined if this page has no compiler. `graph`: the challenge's, gzipped. */
+  readonly loadFixer?: ((graph: Blob) => Promise<Fixer>) | undefined;
+}
 
 /** What the page's address holds. */
 type Received =
@@ -26,9 +33,10 @@ const isWon = ({ violation }: Position): boolean => violation !== undefined;
 
 class Player {
   private readonly root: HTMLElement;
-  private readonly options: ChallengePageData;
+  private readonly options: PlayerOptions;
   private readonly positionAfter: PositionAfter;
   private readonly progress: ChallengeProgress;
+  private readonly fixPanel: FixPanel | undefined;
   private readonly screen = document.createElement('div');
   private view: ChallengeView | undefined;
   /** The end of the player's game. Undefined until it has been shown. */
@@ -39,11 +47,24 @@ class Player {
   private hasWarnedOfStorage = false;
   private isLinkCopied = false;
 
-  constructor(root: HTMLElement, options: ChallengePageData) {
+  constructor(root: HTMLElement, options: PlayerOptions) {
     this.root = root;
     this.options = options;
-    this.positionAfter = positionsFrom(options.workerCode, options.id, new Blob([decodeBase64(options.graph)]));
+    const { text, repair, loadFixer } = options;
+    const graph = new Blob([decodeBase64(options.graph)]);
+    this.positionAfter = positionsFrom(options.workerCode, options.id, graph);
     this.progress = new ChallengeProgress(() => localStorage, options.site, options.id);
+    this.fixPanel =
+      repair &&
+      new FixPanel({
+        text,
+        repair,
+        progress: this.progress,
+        view: () => this.view,
+        loadFixer: loadFixer && (() => loadFixer(graph)),
+        onward: () => this.onward(),
+        skip: () => this.skip(),
+      });
   }
 
   async start(): Promise<void> {
@@ -159,18 +180,32 @@ class Player {
     };
   }
 
-  private panel({ own, replay }: ScreenState): PanelParts {
+  private panel(state: ScreenState): PanelParts {
+    const { own, replay } = state;
     const { received } = this;
     if (received.kind === 'solution' && replay === received.replay)
       return { header: statement(this.options.text, own), body: html`` };
+    if (this.fixPanel !== undefined) return this.fixPanel.parts(state);
     return isWon(own) ? { actions: html`${this.onward()}` } : {};
   }
 
+  /** The first button is the main one. */
   private onward() {
-    const { next, list } = this.options;
+    const { build, next, list } = this.options;
     const href = (next ?? list)?.href;
-    if (href === undefined) return nothing;
-    return html`<a class="pill primary" href=${href}>${next === undefined ? 'All challenges' : 'Next challenge'}</a>`;
+    const isLinked = build !== undefined && 'href' in build;
+    const text = next === undefined ? 'All challenges' : 'Next challenge';
+    const onward =
+      href === undefined ? nothing : html`<a class="pill ${isLinked ? '' : 'primary'}" href=${href}>${text}</a>`;
+    if (build === undefined) return onward;
+    if (isLinked) return html`<a class="pill primary" href=${build.href}>${build.text}</a>${onward}`;
+    return html`<p class="build-command">${build.text}:<br><code>${build.command}</code></p>${onward}`;
+  }
+
+  private skip() {
+    const { next, list } = this.options;
+    if (next !== undefined) return html`<a href=${next.href}>Skip to the next challenge</a>`;
+    return list === undefined ? nothing : html`<a href=${list.href}>All challenges</a>`;
   }
 
   private offer() {
@@ -203,7 +238,7 @@ class Player {
 }
 
 /** Replaces the content of `root` once the challenge can be played. If it cannot, `root` says why. */
-export async function openChallenge(root: HTMLElement, load: () => Promise<ChallengePageData>): Promise<void> {
+export async function openChallenge(root: HTMLElement, load: () => Promise<PlayerOptions>): Promise<void> {
   try {
     await new Player(root, await load()).start();
   } catch (error) {

@@ -7,6 +7,8 @@ export interface ChallengeRecord {
   readonly best: readonly string[] | undefined;
   /** Whether a fix of its flawed lines has passed all checks. */
   readonly isFixed: boolean;
+  /** What the player has written in place of those lines. */
+  readonly draft?: string;
 }
 
 interface Storage {
@@ -32,8 +34,9 @@ export class ChallengeProgress {
   /** A record that is missing or unreadable counts as empty. */
   read(): ChallengeRecord {
     try {
-      const { moves, best, isFixed } = JSON.parse(this.storage().getItem(this.key) ?? '{}');
-      return { moves: movesIn(moves) ?? [], best: movesIn(best), isFixed: isFixed === true };
+      const { moves, best, isFixed, draft } = JSON.parse(this.storage().getItem(this.key) ?? '{}');
+      const fix = { isFixed: isFixed === true, ...(typeof draft === 'string' && { draft }) };
+      return { moves: movesIn(moves) ?? [], best: movesIn(best), ...fix };
     } catch {
       return { moves: [], best: undefined, isFixed: false };
     }
@@ -41,9 +44,17 @@ export class ChallengeProgress {
 
   /** Returns false if the browser refuses. It reads the record again, because another tab may have won meanwhile. */
   save(moves: readonly string[], isWon: boolean): boolean {
-    const { best, isFixed } = this.read();
+    const { best, ...rest } = this.read();
     const isBest = isWon && (best === undefined || moves.length < best.length);
-    return this.write({ moves, best: isBest ? moves : best, isFixed });
+    return this.write({ ...rest, moves, best: isBest ? moves : best });
+  }
+
+  saveDraft(draft: string): void {
+    this.write({ ...this.read(), draft });
+  }
+
+  saveFixed(): void {
+    this.write({ ...this.read(), isFixed: true });
   }
 
   forgetWin(): void {

@@ -29,5 +29,5 @@ export function serveChallenges(definitions: LabDefinitions): void {
   postMessage({ kind: 'working' }); // the script has loaded
 }
 
-const graphIn = (file: Blob): Promise<ChallengeGraph> =>
+export const graphIn = (file: Blob): Promise<ChallengeGraph> =>
   new Response(file.stream().pipeThrough(new DecompressionStream('gzip'))).json();

@@ -43,7 +43,7 @@ const GAP = '// …';
 
 const markerIn = (line: string) => /^\s*\/\/ ((?:excerpt|flaw):(?:start|end))\s*$/.exec(line)?.[1];
 const linesOf = ({ main, files }: FlawedProgram): string[] => (files[main] ?? '').split(/\r?\n/);
-const indentOf = (line: string): number => line.length - line.trimStart().length;
+export const indentOf = (line: string): number => line.length - line.trimStart().length;
 
 /** Removes the indentation that all these lines have. */
 export function dedented(lines: readonly string[]): string[] {

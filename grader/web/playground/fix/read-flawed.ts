@@ -5,6 +5,7 @@ import { buildProgram } from '../../../grading/compiler/build-program.ts';
 import { CourseError } from '../../../grading/course/errors.ts';
 import type { ChallengeWorld } from '../../../grading/course/playground.ts';
 import { buildInputOf, excerptOf, type FlawedProgram, flawedRange, type MarkedProgram } from './flawed-program.ts';
+import type { Compiled } from './page-data.ts';
 
 /** Types are not needed to run a program, so the files that they come from stay behind. */
 const VALUE_IMPORTS = /^(?:import|export) (?!type )[^;]*? from ['"](\.[^'"]*)['"]/gm;
@@ -30,9 +31,18 @@ export function readFlawed(root: string, folder: string, { id, nodes, protocol }
   return program;
 }
 
-/** `replacement` takes the place of the flawed lines. Throws a CourseError. */
-export async function buildFlawed(program: FlawedProgram, replacement?: string): Promise<MarkedProgram> {
+/** `replacement` takes the place of the flawed lines. */
+export async function compileFlawed(program: FlawedProgram, replacement?: string): Promise<Compiled> {
   const result = await buildProgram(buildInputOf(program, replacement));
-  if (result.kind === 'built') return { built: result.program, lines: flawedRange(program, replacement) };
-  throw new CourseError(result.problems.map(({ file, line, text }) => `${file}:${line}: ${text}`).join('\n'));
+  const lines = flawedRange(program, replacement);
+  return result.kind === 'built'
+    ? { built: result.program, lines, problems: [] }
+    : { built: result.rest, lines, problems: result.problems };
+}
+
+/** The same, for lines that must compile. Throws a CourseError. */
+export async function buildFlawed(program: FlawedProgram, replacement?: string): Promise<MarkedProgram> {
+  const { problems, ...marked } = await compileFlawed(program, replacement);
+  if (problems.length === 0) return marked;
+  throw new CourseError(problems.map(({ file, line, text }) => `${file}:${line}: ${text}`).join('\n'));
 }
