@@ -1,16 +1,21 @@
 /** A challenge's public program is published with its fix, so it must be far from a solution. */
 import type { Manifest } from '../../grading/course/manifest.ts';
 import type { ProgramSource } from '../../grading/loader/read-program.ts';
+import { shippedSkeleton } from '../../grading/loader/skeletons.ts';
 import { buildInputOf, type FlawedProgram } from '../../web/playground/fix/flawed-program.ts';
 import type { LabCheck } from './lab-check.ts';
 
 /** Of the lab's points. Each rule earns points by itself, so any program that speaks the protocol earns some. */
 const SHARE_MAX = 1 / 3;
 
-/** Every hand-in file exports the program's classes. `replacement` takes the place of the flawed lines. */
+/** The skeleton, with the program in each file whose class it has. `replacement` replaces the flawed lines. */
 function asHandIn(manifest: Manifest, label: string, flawed: FlawedProgram, replacement?: string) {
   const files = new Map(buildInputOf(flawed, replacement).files);
-  for (const name of manifest.handIn) files.set(name, `export * from './${flawed.main}';\n`);
+  for (const name of manifest.handIn) {
+    const skeleton = shippedSkeleton(manifest.id, name);
+    const isReplaced = flawed.classes.some((it) => skeleton.includes(`export class ${it} `));
+    files.set(name, isReplaced ? `export * from './${flawed.main}';\n` : skeleton);
+  }
   return { kind: 'files', label, files } satisfies ProgramSource;
 }
 

@@ -42,6 +42,8 @@ const putIsTakenOver = typed<lab.TabletTypes>().milestone({
   facts: [{ output: ({ node, value }) => node === 't2' && value.type === 'row' && value.cells.length > 0 }],
 });
 
+const takeover = lab.smallTablet({ t1: [put('a', 'x')], t2: [get('a')] }, { t1: 1, t2: 1 });
+
 export const challenges: Challenge[] = [
   {
     id: 'lost-in-takeover',
@@ -77,10 +79,11 @@ export const challenges: Challenge[] = [
       reference: "this.run('fence', 'read', 'serve');",
       stillWorks: [putIsTakenOver],
     },
-    ...lab.smallTablet({ t1: [put('a', 'x')], t2: [get('a')] }, { t1: 1, t2: 1 }),
+    ...takeover,
+    nodes: takeover.nodes.map((node) => ({ ...node, options: { ...Object(node.options), tablet: 'left' } })),
     layout: aboveServices,
-    // Chubby names its timer after the lock.
-    stage: { timer: (name) => (name === 'tick' ? 'Time out' : 'Expire the lock') },
+    // Only Chubby has a timer.
+    stage: { timer: () => 'Expire the lock' },
     goal: putIsSeen,
   },
 ];

@@ -53,6 +53,8 @@ const writeSkewStage: StageDescription = {
     type === 'committed' ? `${id} committed, read ${results[0].join(' ') || 'nothing'}` : `${id} ${type}`,
 };
 
+const options = { ...lab.storeOptions({ a: 'g1', b: 'g2' }, 2), groupOf: { 'a/x': 'g1', 'b/x': 'g2' } };
+
 const writeSkew: Challenge = {
   id: 'write-skew',
   title: 'Cause write skew',
@@ -86,7 +88,7 @@ const writeSkew: Challenge = {
     reference: 'this.locks.set(op.key, id);',
     stillWorks: [bothCommit],
   },
-  nodes: lab.storeNodes(lab.storeOptions({ a: 'g1', b: 'g2' }, 2), ['c1', 'c2'], false),
+  nodes: lab.storeNodes(options, ['c1', 'c2'], false),
   network: 'set',
   stage: writeSkewStage,
   requests: [

@@ -1,6 +1,7 @@
 /**
  * The program of the challenge `lost-in-takeover`. It is no solution to part C: a server asks for the lock only once,
- * and never keeps it alive. The table is one cell, which is put at most once, and there are no SSTables.
+ * and never keeps it alive. The `tablet` that the challenge names has one cell, which is put at most once, and there
+ * are no SSTables.
  */
 import { Node, type NodeId } from '#contract';
 import type {
@@ -15,25 +16,24 @@ import type {
 
 export { Chubby, FileSystem } from '../services.ts';
 
-const TABLET = 'left';
-
+type Options = TabletOptions & { readonly tablet: string };
 type Step = 'read' | 'fence' | 'serve';
 
-export class TabletServer extends Node<TabletMessage, TabletRequest, TabletOutput, TabletOptions> {
+export class TabletServer extends Node<TabletMessage, TabletRequest, TabletOutput, Options> {
   private generation = 0;
   private steps: Step[] = [];
   private isServing = false;
-  private logFile = `${TABLET}/log`;
+  private logFile = `${this.options.tablet}/log`;
   private cell: Of<FileRecord, 'put'> | null = null;
   /** The put that is on its way to the log. */
   private pending: { readonly id: string; readonly entry: Of<FileRecord, 'put'> } | null = null;
 
   get status(): TabletStatus {
-    return { tablet: this.isServing ? TABLET : null, memtable: this.cell === null ? 0 : 1 };
+    return { tablet: this.isServing ? this.options.tablet : null, memtable: this.cell === null ? 0 : 1 };
   }
 
   override onStart() {
-    this.send(this.options.chubby, { type: 'acquire', lock: TABLET, sentAt: 0 });
+    this.send(this.options.chubby, { type: 'acquire', lock: this.options.tablet, sentAt: 0 });
   }
 
   override onMessage(_from: NodeId, message: TabletMessage) {
@@ -64,9 +64,9 @@ export class TabletServer extends Node<TabletMessage, TabletRequest, TabletOutpu
       case undefined:
         return;
       case 'read':
-        return this.call({ type: 'read', id: 'manifest', file: `${TABLET}/manifest` });
+        return this.call({ type: 'read', id: 'manifest', file: `${this.options.tablet}/manifest` });
       case 'fence':
-        this.call({ type: 'fence', id: 'fence', file: TABLET, generation });
+        this.call({ type: 'fence', id: 'fence', file: this.options.tablet, generation });
         break;
       case 'serve':
         this.isServing = true;

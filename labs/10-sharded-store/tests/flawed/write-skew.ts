@@ -1,6 +1,6 @@
 /**
- * The program of the challenge `write-skew`. It is no solution to the lab: each group has one key, and each transaction
- * is a get at one group and then an append at the other. Nothing is sent again, and no shard moves.
+ * The program of the challenge `write-skew`. It is no solution to the lab: the challenge gives each group one key, and
+ * each transaction is a get at one group and then an append at the other. Nothing is sent again, and no shard moves.
  */
 import { Node, type NodeId } from '#contract';
 import type { Answer, ClientRequest, GroupStatus, Op, StoreOptions } from '../../messages.ts';
@@ -12,9 +12,11 @@ type Message = { readonly id: string } & (
   | { readonly type: 'commit' }
 );
 
-const ownerOf = ({ key }: Op, { owners }: StoreOptions) => owners[key.charAt(0)] as NodeId;
+type Options = StoreOptions & { readonly groupOf: { readonly [key: string]: NodeId } };
 
-export class Client extends Node<Message, ClientRequest, Answer, StoreOptions> {
+const ownerOf = ({ key }: Op, { groupOf }: Options) => groupOf[key] as NodeId;
+
+export class Client extends Node<Message, ClientRequest, Answer, Options> {
   private isAnswered = false;
 
   override onRequest(request: ClientRequest) {
@@ -31,7 +33,7 @@ export class Client extends Node<Message, ClientRequest, Answer, StoreOptions> {
   }
 }
 
-export class GroupHost extends Node<Message, null, null, StoreOptions> {
+export class GroupHost extends Node<Message, null, null, Options> {
   /** The list that its key holds. */
   private list: string[] = [];
   /** Key → the id of the transaction that has locked it. */
