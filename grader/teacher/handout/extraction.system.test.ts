@@ -21,9 +21,11 @@ describe('no program in the copy earns points', () => {
     const isNew = (it: Extracted) => !isSkeleton(it) && !known.some((pattern) => pattern.test(it.path));
     // These labs have scripted partners in the student's own roles.
     const isPartner = (it: Extracted) => /^0[04]-/.test(lab) && it.path.includes(lab);
+    // A challenge's program speaks only its own lab's protocol, so the other labs are left to the slow test.
+    const isForeign = (it: Extracted) => it.path.includes('/flawed/') && !it.path.includes(lab);
     const handIns = handInsOf(
       lab,
-      extracted.filter((it) => isNew(it) || isPartner(it)),
+      extracted.filter((it) => (isNew(it) || isPartner(it)) && !isForeign(it)),
     );
     expect(await earnings(lab, handIns, { quick: true })).toEqual([]);
   });
