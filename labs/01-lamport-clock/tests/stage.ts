@@ -53,14 +53,18 @@ function vectorFields(view: NodeView<VectorTypes>, ids: readonly string[]): Stag
 
 /** The options or the shape of the status identify the part. */
 function inMemory(view: View, ids: readonly string[]): StageField[] {
-  const { status, options } = view;
+  const { status, options, outputs } = view;
   const narrowed: unknown = view;
   if (status === null) return [];
   if ('queue' in status) return mutexFields(narrowed as NodeView<MutexTypes>, ids);
   if (Array.isArray(status.time)) return vectorFields(narrowed as NodeView<VectorTypes>, ids);
+  if (options.tau === undefined) return [{ label: 'clock', memory: asTerm(status.time) }];
   // A physical clock has run on since the handler that reported it.
-  if (options.tau !== undefined) return [{ label: 'clock at its last event', memory: showTime(status.time) }];
-  return [{ label: 'clock', memory: asTerm(status.time) }];
+  const reading = outputs.at(-1)?.value;
+  return [
+    { label: 'at its last event', memory: showTime(status.time) },
+    { label: 'last reading', memory: reading?.type === 'reading' ? showTime(reading.time) : 'none' },
+  ];
 }
 
 function message(message: AnyPartTypes['message']): Phrase | string | undefined {
@@ -102,9 +106,8 @@ function request(request: AnyPartTypes['request']): string | undefined {
   }
 }
 
-/** The role shows a grant, and a field shows the deliveries. */
+/** The role shows a grant, and fields show the deliveries and the readings. */
 function output(output: AnyPartTypes['output']): string {
-  if (output.type === 'reading') return `read ${showTime(output.time)}`;
   if (output.type !== 'event' || typeof output.stamp !== 'number') return '';
   return `${output.kind} ${output.id} at ${output.stamp}`;
 }

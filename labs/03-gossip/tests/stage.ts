@@ -10,7 +10,7 @@ const showItem = ({ key, value }: Item): string => (value === null ? `${key} del
 
 /** One entry in full, or else their number. */
 function showItems([first, ...others]: readonly Item[]): string {
-  if (first === undefined) return 'no entries';
+  if (first === undefined) return 'nothing';
   return others.length === 0 ? showItem(first) : counted(others.length + 1, 'entry', 'entries');
 }
 
@@ -51,10 +51,10 @@ function message(message: GossipTypes['message']): string | undefined {
     case 'checksum':
       return message.reply ? 'Our sums differ' : 'Same checksum?';
     case 'contents':
-      return message.reply ? `${showItems(message.entries)}. Yours?` : `I have ${showItems(message.entries)}`;
+      return `I have ${showItems(message.entries)}${message.reply ? '. And you?' : ''}`;
     case 'rumours':
       if (message.entries.length === 0) return message.pull ? 'Any rumours?' : 'No rumours';
-      return message.pull ? `${showItems(message.entries)}. Any more?` : `Rumour: ${showItems(message.entries)}`;
+      return `Rumour: ${showItems(message.entries)}${message.pull ? '. And you?' : ''}`;
     case 'feedback':
       return feedbackWords(message);
     default:

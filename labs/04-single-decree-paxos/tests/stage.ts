@@ -30,7 +30,7 @@ function proposerFields(agent: Agent, { n, phase }: ProposerStatus): StageField[
     .map(({ from }) => from);
   return [
     { label: 'number', memory: n === 0 ? 'none' : asTerm(n) },
-    { label: 'promises', memory: asSeats(promisers, majorityOf(agent.options.acceptors)) },
+    { label: 'promises', memory: n === 0 ? 'none' : asSeats(promisers, majorityOf(agent.options.acceptors)) },
     { label: 'phase', memory: phase },
   ];
 }

@@ -32,7 +32,7 @@ const showRecords = (records: readonly FileRecord[]): string =>
 function fileSystemFields(view: NodeView<TabletTypes>): StageField[] {
   const files = filesIn([view]).map(({ name, records }) => {
     const hasEntries = records.some((it) => 'row' in it);
-    return hasEntries ? `${baseName(name)}: ${showEntries(records)}` : name;
+    return hasEntries ? `${name}: ${showEntries(records)}` : name;
   });
   // A directory refuses a fence that is lower than the one that it has.
   const fences = new Map<string, number>();
@@ -274,7 +274,7 @@ function output(output: Types['output']): string {
     case 'records':
       return `read ${counted(output.records.length, 'record')}`;
     case 'ok':
-      return `${output.id} done`;
+      return `request ${output.id} done`;
     case 'row':
       return `${output.id} found ${output.cells.map(([, value]) => value).join(', ') || 'nothing'}`;
     case 'refused':

@@ -1,9 +1,7 @@
 /** The words on the stage. Students design their own messages and snapshots, so little is assumed about either. */
 import {
-  asRaw,
   asTerm,
   asTiles,
-  type Json,
   type NodeView,
   type Phrase,
   rawDisk,
@@ -54,8 +52,9 @@ function memberFields(view: View): StageField[] {
 function fields(view: View): StageField[] {
   if (view.role === 'client') return [...clientFields(view), ...rawDisk(view)];
   if (view.role === 'member') return memberFields(view);
-  const { snapshot }: { snapshot?: Json } = Object(view.stored('group'));
-  return [...groupFields(view), { label: 'snapshot', disk: snapshot === undefined ? undefined : asRaw(snapshot) }];
+  // Its layout is up to the student, and far too large to show.
+  const snapshot = view.stored('group') === undefined ? undefined : 'a snapshot';
+  return [...groupFields(view), { label: 'host keeps', disk: snapshot }];
 }
 
 const capitalised = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
@@ -69,6 +68,8 @@ function message(message: StoreTypes['message']): Phrase | string | undefined {
 }
 
 function output(answer: Answer): string {
+  const seen = answer.type === 'committed' ? answer.results.flat() : [];
+  if (seen.length > 0) return `${answer.id} committed, saw ${seen.join(' ')}`;
   return answer.type === 'unknown' ? `${answer.id}: outcome unknown` : `${answer.id} ${answer.type}`;
 }
 
