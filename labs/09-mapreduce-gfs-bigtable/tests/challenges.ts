@@ -1,7 +1,10 @@
 /** The challenges of `lockstep play 09`. */
 
-import { type Challenge, typed, Violation } from '#course';
+import { type Challenge, type StageDescription, typed, Violation } from '#course';
+import type { FileMessage, Of } from '../messages.ts';
 import * as lab from './index.ts';
+import { showEntries } from './picture.ts';
+import { stage } from './stage.ts';
 
 const { get, put } = lab;
 
@@ -44,6 +47,25 @@ const putIsTakenOver = typed<lab.TabletTypes>().milestone({
 
 const takeover = lab.smallTablet({ t1: [put('a', 'x')], t2: [get('a')] }, { t1: 1, t2: 1 });
 
+/** This program names each call to the file system in its `id`, so the replies can say more than in the lab. */
+function replyWords({ id, error, records }: Of<FileMessage, 'reply'>): string | undefined {
+  if (id === 'put') return error === null ? 'Appended' : 'Append refused';
+  if (id === 'fence') return error === null ? 'The fence is up' : 'Fence refused';
+  if (id === 'log') return records.length === 0 ? 'The log is empty' : `Log has ${showEntries(records)}`;
+  return error === 'missing' ? 'No manifest yet' : undefined;
+}
+
+const takeoverStage: StageDescription<lab.TabletTypes> = {
+  message: (message) => (message.type === 'reply' ? replyWords(message) : undefined) ?? stage.message?.(message),
+  // Only Chubby has a timer.
+  timer: () => 'Expire the lock',
+  output(output) {
+    if (output.type === 'ok') return 'put acknowledged';
+    if (output.type !== 'row') return stage.output?.(output);
+    return `get found ${output.cells.map(([, value]) => value).join() || 'nothing'}`;
+  },
+};
+
 export const challenges: Challenge[] = [
   {
     id: 'lost-in-takeover',
@@ -82,8 +104,7 @@ export const challenges: Challenge[] = [
     ...takeover,
     nodes: takeover.nodes.map((node) => ({ ...node, options: { ...Object(node.options), tablet: 'left' } })),
     layout: aboveServices,
-    // Only Chubby has a timer.
-    stage: { timer: () => 'Expire the lock' },
+    stage: takeoverStage,
     goal: putIsSeen,
   },
 ];
