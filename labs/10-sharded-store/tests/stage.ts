@@ -1,13 +1,5 @@
 /** The words on the stage. Students design their own messages and snapshots, so little is assumed about either. */
-import {
-  asTerm,
-  asTiles,
-  type NodeView,
-  type Phrase,
-  rawDisk,
-  type StageDescription,
-  type StageField,
-} from '#course';
+import { asTerm, asTiles, type NodeView, type Phrase, rawDisk, type StageDescription, type StageField } from '#course';
 import { stage as raft } from '../../shared/raft/tests/stage.ts';
 import type { Answer, ClientRequest, Op } from '../messages.ts';
 import type { StoreTypes } from './protocol.ts';

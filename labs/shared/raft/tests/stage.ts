@@ -6,6 +6,7 @@ import {
   type Json,
   type NodeId,
   type NodeView,
+  type Phrase,
   receivedSinceBoot,
   type StageDescription,
   type StageField,
@@ -38,6 +39,15 @@ interface Types {
 
 type View = NodeView<Types>;
 
+/** For a challenge whose nodes have less room, and that is not about everything. */
+interface Abridgement {
+  readonly omitsVote?: boolean;
+  /** A tile's text. Default: the command in full. */
+  readonly showCommand?: (command: { readonly [field: string]: Json | undefined }) => string | undefined;
+  /** Gets them sorted. */
+  readonly showVoters?: (voters: readonly NodeId[]) => string;
+}
+
 // ── Nodes ───────────────────────────────────────────────────────────────────────────────────────────────────────────
 
 function role(view: NodeView): StageRole {
@@ -54,7 +64,7 @@ const voteOf = (vote: Json | undefined): string =>
   typeof vote === 'string' ? vote : vote === null ? 'nobody' : vote === undefined ? 'nothing' : asRaw(vote);
 
 /** A server that has stored nothing starts in term 0 with no vote, so that much agrees with its disk. */
-function termAndVote({ status, stored, isUp }: NodeView): StageField[] {
+function termAndVote({ status, stored, isUp }: NodeView): [StageField, StageField] {
   const { term, votedFor } = fieldsOf(status);
   const hardState = stored('hardState');
   const isBlank = hardState === undefined && (!isUp || (!term && !votedFor));
@@ -108,7 +118,7 @@ function votes(view: View, everyone: readonly NodeId[]): StageField[] {
 }
 
 /** A server that is down has forgotten its commit index. */
-function logField(view: NodeView): StageField {
+function logField(view: NodeView, { showCommand = commandOf }: Abridgement): StageField {
   const log = logOf(view);
   const { entries, first, snapshot, commit } = log;
   // Lab 05's elections look only at the terms.
@@ -116,7 +126,7 @@ function logField(view: NodeView): StageField {
   const tiles = entries.flatMap((entry, i): Tile[] => {
     const index = first + i;
     if (index <= snapshot) return [];
-    const text = hasCommands ? commandOf(fieldsOf(fieldsOf(entry).command)) : undefined;
+    const text = hasCommands ? showCommand(fieldsOf(fieldsOf(entry).command)) : undefined;
     return [{ term: termAt(log, index), text, isCommitted: view.isUp && index <= commit }];
   });
   if (snapshot > 0)
@@ -124,28 +134,32 @@ function logField(view: NodeView): StageField {
   return { label: 'log', disk: tiles.length === 0 ? undefined : { kind: 'tiles', tiles, omitted: first - 1 } };
 }
 
-function votersField(configuration: Json): StageField {
+function votersField(configuration: Json, { showVoters = (voters) => voters.join(' ') }: Abridgement): StageField {
   const { voters, next } = configurationFrom(configuration);
   const lists = next === null ? [voters] : [voters, next];
-  return { label: 'voters', memory: lists.map((it) => it.toSorted().join(' ') || 'none').join(' + ') };
+  return { label: 'voters', memory: lists.map((it) => showVoters(it.toSorted()) || 'none').join(' + ') };
 }
 
-function fields(view: View, nodes: readonly View[]): StageField[] {
-  if (view.role === 'played') return [];
+/** What matters most besides the term and the vote. That depends on the lab, which the status identifies. */
+function latestConcern(view: View, nodes: readonly View[], abridgement: Abridgement): StageField[] {
   const { role, leader, commitIndex, configuration } = fieldsOf(view.status);
-  const isCampaigning = role === 'candidate' || role === 'preCandidate';
-  // From lab 06 on, a leader has more to show than how it won.
-  const showsVotes = isCampaigning || (role === 'leader' && commitIndex === undefined);
   const everyone = nodes.map(({ node }) => node);
-  const showsCommit = !showsVotes && commitIndex !== undefined && configuration === undefined;
-  return [
-    ...termAndVote(view).toSpliced(1, 0, logField(view)),
-    ...(showsVotes ? votes(view, everyone) : []),
-    ...(commitIndex === undefined && !showsVotes && leader ? [{ label: 'leader', memory: voteOf(leader) }] : []),
-    ...(showsCommit ? [{ label: 'committed', memory: commitIndex === 0 ? 'nothing' : `up to ${commitIndex}` }] : []),
-    ...(configuration === undefined ? [] : [votersField(configuration)]),
-  ];
+  if (role === 'candidate' || role === 'preCandidate') return votes(view, everyone);
+  if (configuration !== undefined) return [votersField(configuration, abridgement)];
+  if (commitIndex !== undefined)
+    return [{ label: 'committed', memory: commitIndex === 0 ? 'nothing' : `up to ${commitIndex}` }];
+  if (role === 'leader') return votes(view, everyone);
+  return leader ? [{ label: 'leader', memory: voteOf(leader) }] : [];
 }
+
+export const abridgedFields =
+  (abridgement: Abridgement) =>
+  (view: View, nodes: readonly View[]): StageField[] => {
+    if (view.role === 'played') return [];
+    const [term, vote] = termAndVote(view);
+    const log = logField(view, abridgement);
+    return [term, log, ...(abridgement.omitsVote ? [] : [vote]), ...latestConcern(view, nodes, abridgement)];
+  };
 
 // ── Messages ────────────────────────────────────────────────────────────────────────────────────────────────────────
 
@@ -185,6 +199,13 @@ function wordsOf(message: RaftMessage): string | undefined {
     default:
       return undefined;
   }
+}
+
+/** For a challenge about reads, in which two messages may differ only in their `round`. */
+export function phraseWithRound(message: RaftMessage): Phrase | undefined {
+  const words = wordsOf(message);
+  const round = 'round' in message && message.round > 0 ? `, round ${message.round}` : '';
+  return sealed(words && words + round, message.term);
 }
 
 // ── Clients and the operator ────────────────────────────────────────────────────────────────────────────────────────
@@ -245,7 +266,7 @@ const timers = new Map([
 
 export const stage: StageDescription = {
   role,
-  fields,
+  fields: abridgedFields({}),
   message: (message: RaftMessage) => sealed(wordsOf(message), message.term),
   request,
   timer: (name) => timers.get(name),
