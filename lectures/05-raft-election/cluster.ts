@@ -14,9 +14,9 @@ function describe(running: readonly RunningNode<Status>[], crashed: readonly Run
     if (leader !== undefined) return `${leader.id} still leads, but without a majority it could commit nothing.`;
     return `A new leader needs ${MAJORITY} votes, and too few servers are up. Restart one.`;
   }
-  const deposed = crashed.find(({ status }) => status.role === 'leader' && status.term === term - 1);
+  const deposed = crashed.find(({ status }) => status.role === 'leader' && status.term < term);
   if (leader !== undefined && deposed !== undefined)
-    return `You crashed ${deposed.id}, and ${leader.id} took over. How many crashes can Raft survive?`;
+    return `You crashed ${deposed.id}, and now ${leader.id} leads. How many crashes can Raft survive?`;
   if (leader !== undefined) return `${leader.id} is the leader of term ${term}. What happens if you crash it?`;
 
   const candidates = running.filter(({ status }) => status.role === 'candidate' && status.term === term);

@@ -55,7 +55,7 @@ test('by keyboard and without motion, a crashed leader is replaced, and returns 
     .getByRole('group', { name: /, leader$/ })
     .getByRole('button', { name: 'Crash' })
     .press('Enter');
-  await page.getByText('took over').waitFor();
+  await page.getByText('You crashed').waitFor();
   expect(await page.locator('[data-message]').count()).toBe(0);
   await page.keyboard.press('Space');
   await page.getByText('is the leader').waitFor();

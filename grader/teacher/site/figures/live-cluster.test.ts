@@ -43,7 +43,7 @@ test('a term has at most one leader, and a majority that is left alone elects on
     run.advance(500);
     expect(leadersOf(run)).toEqual(leaders);
     expect(run.description).toMatch(
-      new RegExp(`${leaders[0]?.id} (is the leader of term ${leaders[0]?.term}|took over)`),
+      new RegExp(`${leaders[0]?.id} (is the leader of term ${leaders[0]?.term}|leads\\.)`),
     );
   });
   fc.assert(property);
@@ -72,7 +72,7 @@ test('the sentence says who took over, until the crashed leader is back', () => 
   run.toggle(old);
   run.advance(1000);
   const next = leadersOf(run)[0]?.id;
-  expect(run.description).toContain(`You crashed ${old}, and ${next} took over.`);
+  expect(run.description).toContain(`You crashed ${old}, and now ${next} leads.`);
   const disk = run.scene.nodes.find(({ id }) => id === old)?.fields.map(({ disk }) => disk);
   expect(disk).toEqual([{ kind: 'term', number: 1 }, old]);
   run.toggle(old);
