@@ -52,8 +52,9 @@ export const cluster: LiveCluster<Status> = {
   roles: { server: Server },
   nodes: servers.map((id) => ({ id, role: 'server' })),
   delay: [36, 40],
-  msPerSecond: 40,
+  msPerSecond: 50,
   startMs: 500,
+  seed: 12, // s1 wins the first election, so the leader is at the top of a phone's screen
   stage,
   describe,
 };

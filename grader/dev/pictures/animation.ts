@@ -1,20 +1,27 @@
 /** Films a shortest win of a challenge on its own page. */
 import type { Browser, Page } from 'playwright-core';
-import { loadManifest } from '../../grading/loader/load-manifest.ts';
 import { challengePath } from '../../teacher/site/challenge-paths.ts';
-import { controlFor, settled, shortestWin } from '../../web/playground/challenge/play.fixture.ts';
-import { graphFile, loadLab } from '../../web/playground/load-lab.ts';
+import { controlFor, settled } from '../../web/playground/challenge/play.fixture.ts';
 import { type Frame, openPage, pngOf } from './camera.ts';
 
-const LAB = '05-raft-election';
 const CHALLENGE = 'two-leaders';
+
+/** Of the shortest wins, this one ends with both leaders on the stage. */
+const MOVES = [
+  'fire s1 election',
+  'deliver s1 s2 requestVote',
+  'deliver s2 s1 voteReply',
+  'crash s2',
+  'restart s2',
+  'fire s3 election',
+  'deliver s3 s2 requestVote',
+  'deliver s2 s3 voteReply',
+];
 
 /** How long a frame is shown, in ms. */
 const SHOWN = { start: 1500, aiming: 450, moving: 70, afterMove: 700, end: 5000 };
 
 export async function challengeAnimation(browser: Browser): Promise<Uint8Array> {
-  const lab = await loadLab(loadManifest(LAB));
-  const moves = shortestWin(lab.playground, CHALLENGE, (await graphFile(lab, CHALLENGE)).toString('base64'));
   const page = await openPage(browser, challengePath(CHALLENGE), { viewport: { width: 1200, height: 720 } });
   await settled(page);
   // The page's animations stand still until `advance` moves them, so a slow machine takes the same frames.
@@ -24,7 +31,7 @@ export async function challengeAnimation(browser: Browser): Promise<Uint8Array> 
 
   await advance(page, Number.MAX_SAFE_INTEGER);
   const frames: [Frame, ...Frame[]] = [await shown(SHOWN.start)];
-  for (const [nth, move] of moves.entries()) {
+  for (const [nth, move] of MOVES.entries()) {
     const control = await controlFor(page, move);
     await control.hover();
     await advance(page, Number.MAX_SAFE_INTEGER);
@@ -33,8 +40,9 @@ export async function challengeAnimation(browser: Browser): Promise<Uint8Array> 
     await page.mouse.move(0, 0);
     await settled(page);
     while (await advance(page, SHOWN.moving)) frames.push(await shown(SHOWN.moving));
-    frames.push(await shown(nth === moves.length - 1 ? SHOWN.end : SHOWN.afterMove));
+    frames.push(await shown(nth === MOVES.length - 1 ? SHOWN.end : SHOWN.afterMove));
   }
+  await page.locator('.stage-view[data-outcome=violated]').waitFor();
   await page.close();
   return pngOf(frames);
 }

@@ -19,7 +19,8 @@ export async function openPage(browser: Browser, path: string, options: BrowserC
     const file = new URL(route.request().url()).pathname.slice(1);
     const content = await site.file(file);
     if (content === undefined) return route.fulfill({ status: 404 });
-    const body = typeof content === 'string' ? content.replace(INSTRUCTORS_LABEL, '<span hidden>') : Buffer.from(content);
+    const body =
+      typeof content === 'string' ? content.replace(INSTRUCTORS_LABEL, '<span hidden>') : Buffer.from(content);
     return route.fulfill({ body, contentType: contentTypeOf(file) });
   });
   await page.goto(ADDRESS + path);

@@ -3,10 +3,12 @@
  * and `lab-assets.ts` builds them.
  */
 
+import { markupOf } from '../../views/picture/markup.ts';
 import type { SiteLabData } from '../../web/editor/lab-data.ts';
 import type { LessonData } from '../../web/lab/lesson-data.ts';
 import { labShell } from '../../web/lab/page.ts';
 import { dataScript, headOf } from '../../web/page/document.ts';
+import { mark } from '../../web/page/mark.ts';
 import { fontStyle } from './assets.ts';
 import type { BuiltLab } from './lab-assets.ts';
 
@@ -38,6 +40,7 @@ export function labPage({ data: built, hasHiddenTests }: BuiltLab, place: LabPla
   const lesson = { ...place.lesson, introduction };
   const nextLab = labs[labs.indexOf(built.manifest.id) + 1];
   const data: SiteLabData = { ...built, lesson, site: '../', chapters, labs, nextLab, parts };
+  const home = `<a class="home" href="../index.html">${markupOf(mark)}${course}</a>`;
   return `<!doctype html>
 <html lang="en">
 <head>
@@ -47,7 +50,7 @@ ${fontStyle(`labs/${built.manifest.id}.html`)}
 <script defer src="../assets/editor/page.js?v=${data.version}"></script>
 </head>
 <body>
-${labShell(data, `<a class="home" href="../index.html">${course}</a>`, `<noscript>${place.plainLesson}</noscript>`)}
+${labShell(data, home, `<noscript>${place.plainLesson}</noscript>`)}
 ${dataScript(data)}
 </body>
 </html>

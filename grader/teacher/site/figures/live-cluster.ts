@@ -31,6 +31,8 @@ export interface LiveCluster<Status = Json> {
   readonly msPerSecond: number;
   /** How long the cluster has been running when the visitor arrives. */
   readonly startMs: number;
+  /** Chooses the run that a visitor finds. Default: 1. */
+  readonly seed?: number;
   /** The words for its roles, fields and messages. Default: the stage shows them as they are. */
   readonly stage?: StageDescription;
   /**
@@ -48,7 +50,7 @@ export class ClusterRun<Status = Json> {
   private readonly world: ManualWorld;
   private readonly state: RunState;
 
-  constructor(cluster: LiveCluster<Status>, seed = 1) {
+  constructor(cluster: LiveCluster<Status>, seed = cluster.seed ?? 1) {
     const { roles, nodes, delay, startMs } = cluster;
     const { protocol, live } = ownProgram(roles);
     const state = new RunState(nodes);
