@@ -22,7 +22,7 @@ const MOVES = [
 const SHOWN = { start: 1500, aiming: 450, moving: 70, afterMove: 700, end: 5000 };
 
 export async function challengeAnimation(browser: Browser): Promise<Uint8Array> {
-  const page = await openPage(browser, challengePath(CHALLENGE), { viewport: { width: 1200, height: 720 } });
+  const page = await openPage(browser, challengePath(CHALLENGE), { viewport: { width: 1366, height: 768 } });
   await settled(page);
   // The page's animations stand still until `advance` moves them, so a slow machine takes the same frames.
   const session = await page.context().newCDPSession(page);

@@ -58,7 +58,7 @@ export class ClusterView {
     const politeness = this.element.matches(':focus-within') ? 'polite' : 'off';
     const [first, ...rest] = description.split(/(?<=[.?!]) /);
     return html`<button type="button" class="pause" @click=${togglePause}>${this.isPaused ? 'Resume' : 'Pause'}</button>
-      <div>${stage(reducedMotion.matches ? withoutMotion(withMoves) : withMoves)}</div>
+      <div>${stage(reducedMotion.matches ? withoutMotion(withMoves) : withMoves, { isCompact: true })}</div>
       <p class="sentence" aria-live=${politeness}><b>${first}</b> ${rest.join(' ')}</p>`;
   }
 

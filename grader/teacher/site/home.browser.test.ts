@@ -94,7 +94,7 @@ test('no label of a map overlaps another or is cut off, whatever the course', as
   const style = inlineFont() + (await bundle(new URL('./home.css', import.meta.url)));
   await page.setContent(`<style>${style}</style><div class="columns"><main>${maps.join('')}</main></div>`);
   await page.addStyleTag({ content: '.map { max-width: none }' });
-  for (const width of [320, 1060, 1366]) {
+  for (const width of [320, 1010, 1366]) {
     await page.setViewportSize({ width, height: 800 });
     expect(await labelProblems(page, '.map'), `${width} pixels`).toEqual([]);
   }

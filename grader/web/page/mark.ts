@@ -17,6 +17,7 @@ export const mark: Shape = shape(
 /** An SVG file. The mark is on a tile, because a browser's tab or a README may have any background. */
 export const markFile: string = markupOf(
   shape('svg', { xmlns: SVG_NAMESPACE, viewBox: '-4 -4 32 32' }, [
+    shape('title', {}, ['Lockstep']),
     shape('rect', { x: -4, y: -4, width: 32, height: 32, rx: 7, fill: '#f7f4ed' }),
     ...staircases('#1a1d27', '#1d4ed8'),
   ]),

@@ -35,6 +35,7 @@ const SMALL_IN_COLUMN_MAX = 4;
 export interface Subject {
   readonly scene: Scene;
   readonly showsAllFields: boolean;
+  readonly isCompact: boolean;
   /** The user has asked for the messages that a violation does not blame. */
   readonly showsOthers: boolean;
 }
@@ -206,7 +207,8 @@ export class Placement {
 }
 
 /** From large to small. */
-function formsFor({ scene, showsAllFields }: Subject): Form[] {
+function formsFor({ scene, showsAllFields, isCompact }: Subject): Form[] {
+  if (isCompact) return ['tiny'];
   const complete: Form[] = scene.nodes.length <= FULL_NODES_MAX ? ['full', 'small'] : ['small'];
   return showsAllFields ? complete : [...complete, 'tiny'];
 }

@@ -80,6 +80,8 @@ export interface Blame {
 export interface StageOptions {
   /** Every field and move stays in view, even if the stage then has to scroll. A challenge needs them all. */
   readonly showsAllFields?: boolean | undefined;
+  /** The nodes take their smallest form even if a larger one fits, which leaves the most room for envelopes. */
+  readonly isCompact?: boolean | undefined;
   /** Called when the user opens a node or a message, and with undefined when that closes. */
   readonly onSelect?:
     | ((selected: { readonly node: NodeId } | { readonly message: string } | undefined) => void)

@@ -112,7 +112,8 @@ class StageView implements Controller {
     const widths = columnWidths(box?.width ?? 0);
     root.style.setProperty('--column-node', px(widths.node));
     root.style.setProperty('--column-envelope', px(widths.envelope));
-    this.placement.update({ scene, showsOthers, showsAllFields: this.options.showsAllFields ?? false }, box);
+    const { showsAllFields = false, isCompact = false } = this.options;
+    this.placement.update({ scene, showsOthers, showsAllFields, isCompact }, box);
     // What scrolls must be within reach of the keyboard.
     root.tabIndex = root.scrollHeight > root.clientHeight + 1 ? 0 : -1;
 
