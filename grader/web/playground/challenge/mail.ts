@@ -1,14 +1,10 @@
 /** Follows each copy of each message through a run. The model checker cannot: on a `set`, equal messages are one. */
 import type { Json, NodeId } from '#contract';
 import { identityOf } from '../../../engine/model-checker/paths/stepper.ts';
-import { type HandlerEvent, type Ref, refOf, type TraceEvent } from '../../../engine/trace/events.ts';
+import type { TraceEvent } from '../../../engine/trace/events.ts';
+import { type SentMessage, sendsOf } from '../../../engine/trace/traffic.ts';
 
-export interface Copy {
-  /** The effect that sent it. */
-  readonly sent: Ref;
-  readonly from: NodeId;
-  readonly to: NodeId;
-  readonly message: Json;
+export interface Copy extends SentMessage {
   /** Equal messages share it with the step that delivers them: see `identityOf`. */
   readonly identity: string;
 }
@@ -46,13 +42,11 @@ export class Mail {
     return { ...event, cause: { ...event.cause, sent: copy.sent } };
   }
 
-  private send({ n, node: from, effects }: HandlerEvent): void {
-    for (const [i, effect] of effects.entries()) {
-      if (effect.kind !== 'send') continue;
-      const { to, message } = effect;
-      const copy = { sent: refOf(n, i + 1), from, to, message, identity: identify(from, to, message) };
+  private send(event: TraceEvent): void {
+    for (const { sent, from, to, message, fate } of sendsOf(event)) {
+      const copy = { sent, from, to, message, identity: identify(from, to, message) };
       this.all.push(copy);
-      if (effect.fate === 'sent') this.waiting.push(copy);
+      if (fate === 'sent') this.waiting.push(copy);
     }
   }
 

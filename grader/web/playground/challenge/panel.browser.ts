@@ -107,7 +107,7 @@ export function hintCard(controller: Controller) {
 /** Only a phone shows it. */
 export function sheetStrip(controller: Controller, { own }: ScreenState, { strip, summary }: PanelParts) {
   const isWon = own.violation !== undefined;
-  const task = strip === undefined ? html`<span>${withCode(controller.text.task)}</span>` : html`<code>${strip}</code>`;
+  const task = strip === undefined ? html`<span>How does this protocol work?</span>` : html`<code>${strip}</code>`;
   const label = strip === undefined ? 'The task' : 'Task and flaw';
   const kind = strip === undefined ? '' : 'has-flaw';
   return html`<button type="button" class="sheet-strip ${isWon ? 'is-won' : kind}"

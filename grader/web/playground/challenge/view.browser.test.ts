@@ -55,9 +55,6 @@ test('a visitor elects two leaders, with a double click, a refused move and a lo
   const places = async () => Promise.all((await page.locator('.stage-card').all()).map((it) => it.boundingBox()));
   await play(page, 'fire s1 election');
   const placesAtFirst = await places();
-  await (await controlFor(page, 'fire s1 election')).press('Enter');
-  expect(await lastMove(page)).toContain('That goes beyond this challenge');
-
   await (await controlFor(page, 'deliver s1 s2 requestVote')).press('Enter');
   await settled(page);
   expect(await lastMove(page)).toBe('s2 receives “Vote for me?” from s1. It replies “Vote granted”.');
@@ -67,6 +64,8 @@ test('a visitor elects two leaders, with a double click, a refused move and a lo
   await (await controlFor(page, 'crash s2')).dblclick();
   await settled(page);
   expect(await score(page)).toBe('4 moves. It can be done in 8.');
+  await (await controlFor(page, 'deliver s1 s2 requestVote')).press('Enter');
+  expect(await lastMove(page)).toBe('Not now. s2 is down. Restart it first.');
   await play(page, 'restart s2');
   expect(await lastMove(page)).toBe('s2 restarts. Its disk says “voted for: s1”, but its memory says “nobody”.');
   expect(await places()).toEqual(placesAtFirst);
