@@ -269,6 +269,7 @@ test("the playground's menu leads to a challenge's own page", async () => {
   await page.getByLabel('World or challenge').selectOption('two-tickets');
   await page.goto(await page.getByRole('link', { name: 'Play it' }).evaluate((it: HTMLAnchorElement) => it.href));
   await page.locator('[data-move="request c1"]').waitFor();
+  expect(await page.title()).toContain('Get two tickets');
 });
 
 test('--out names no path of this machine, and mistakes in the command are explained', async () => {

@@ -2,6 +2,7 @@
 import { explore } from '../../../engine/model-checker/explore.ts';
 import type { SearchBounds } from '../../../engine/model-checker/model.ts';
 import { LocalStates } from '../../../engine/model-checker/nodes/local-states.ts';
+import type { NodeRunner } from '../../../engine/model-checker/nodes/node-runner.ts';
 import { GraphPlayer, GraphRecorder } from '../../../engine/model-checker/nodes/state-graph.ts';
 import type { LiveProgram } from '../../../engine/simulator/live-backend.ts';
 import { compileProtocol } from '../../../grading/course/compile-protocol.ts';
@@ -55,6 +56,12 @@ export function findWin(
 export function shortestWin(world: ChallengeWorld, graph: ChallengeGraph, lab: GameLab): string[] {
   const { protocol, opening = [] } = world;
   const test = { ...modelCheckOf(world), bounds: DEFAULT_BOUNDS };
-  const { violated } = explore(test, compileProtocol(protocol), new GraphPlayer(graph), { opening });
+  const player = new GraphPlayer(graph);
+  // The search tells times apart only once an answer says that the program reads the clock.
+  const runner: NodeRunner = {
+    answer: (questions) => player.answer(questions).map((it) => ({ ...it, readsClock: graph.readsClock })),
+    audit: () => undefined,
+  };
+  const { violated } = explore(test, compileProtocol(protocol), runner, { opening });
   return new Game(world, graph, lab).movesAlong(violated[0]?.steps ?? []);
 }

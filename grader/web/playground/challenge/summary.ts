@@ -124,7 +124,6 @@ function divergenceOf({ before, after }: NodeChange): string | undefined {
 /** About the first field that has changed. */
 function changedFields({ before, after }: NodeChange): string | undefined {
   const changed = after.fields.find((field) => !before.fields.some((it) => isEqual(it, field)));
-  return (
-    changed && sentence(`It now has ${quoted(`${changed.label}: ${valueWords(changed.memory ?? changed.disk ?? '')}`)}`)
-  );
+  if (changed === undefined) return undefined;
+  return sentence(`That changes ${quoted(changed.label)} to ${valueWords(changed.memory ?? changed.disk ?? '')}`);
 }

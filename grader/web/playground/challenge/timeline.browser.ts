@@ -15,7 +15,7 @@ const icons = { deliver: 'message', fire: 'timer', request: 'request', crash: 'c
 /** A short game does not stretch its few columns across the whole screen. */
 const COLUMNS_MIN = 6;
 /** More columns than this are too narrow for their labels. */
-const LABELLED_COLUMNS_MAX = 13;
+const LABELLED_COLUMNS_MAX = 11;
 
 /** Places in the diagram, as percentages. */
 interface Grid {
@@ -47,6 +47,7 @@ function track(controller: Controller, state: ScreenState) {
   const [made, now] = [last.moves.length, shown.moves.length];
   const columns = Math.max(made, last.fewestMoves, COLUMNS_MIN) + 1;
   const ids = last.nodes.map(({ id }) => id);
+  const nameLength = Math.max(...ids.map(({ length }) => length));
   const grid: Grid = {
     x: (move) => `${(100 * (move + 0.5)) / columns}%`,
     y: (lane) => `${(100 * (lane + 0.5)) / ids.length}%`,
@@ -57,7 +58,7 @@ function track(controller: Controller, state: ScreenState) {
   const step = (name: string, count: number) =>
     html`<button type="button" tabindex="-1" aria-label=${name} @click=${() => controller.lookAt(count)}></button>`;
   return html`<div class=${classMap({ track: true, 'is-crowded': columns > LABELLED_COLUMNS_MAX })}
-    style="--columns: ${columns}; --made: ${made}; --now: ${now}">
+    style="--columns: ${columns}; --made: ${made}; --now: ${now}; --name-length: ${nameLength}">
     <div class="columns-of-moves" aria-hidden="true">
       <div class=${classMap({ 'move-column': true, 'is-start': true, 'is-now': now === 0 })}>
         <div class="lanes">${ids.map((id, lane) => html`<b style="--lane: ${grid.y(lane)}">${id}</b>`)}</div>
@@ -88,7 +89,7 @@ function column({ last, shown, ending }: ScreenState, number: number, grid: Grid
   return html`<div class=${classMap(classes)}>
     <i>${number}</i>
     <div class="lanes"><span style="--lane: ${grid.y(grid.laneOf(move.node))}">${symbol}</span></div>
-    <small class="what"><span>${move.label}</span></small><small class="who">${move.node}</small>
+    <small class="what">${move.label}</small><small class="who">${move.node}</small>
   </div>`;
 }
 

@@ -52,7 +52,10 @@ async function visit(labId: string, id: string, viewport = LAPTOP, edit = (text:
 
 test('a visitor elects two leaders, with a double click, a refused move and a look back on the way', async () => {
   const { page } = await visit('05-raft-election', 'two-leaders');
-  const places = async () => Promise.all((await page.locator('.stage-card').all()).map((it) => it.boundingBox()));
+  const places = () =>
+    page
+      .locator('.stage-card')
+      .evaluateAll((all) => all.map((it) => it.getBoundingClientRect()).map(({ x, y }) => [x, y]));
   await play(page, 'fire s1 election');
   const placesAtFirst = await places();
   await (await controlFor(page, 'deliver s1 s2 requestVote')).press('Enter');
@@ -132,5 +135,5 @@ test('a phone shows each log at its server', async () => {
 
 test('a damaged state graph is reported', async () => {
   const { page } = await visit('00-warm-up', 'report-twice', LAPTOP, (text) => text.replaceAll('"H4sI', '"AAAA'));
-  await page.getByText('The challenge did not load').waitFor();
+  expect(await page.getByText('The challenge did not load').innerText()).toContain('The error was');
 });
