@@ -123,7 +123,13 @@ export class ImportGraph {
       'grader/dev/tiers/main.ts',
     ]);
     const isOfLab = (file: string) => /^(labs|solutions)\/(shared\/)?[^/]+\/tests\//.test(file);
-    const labs = this.reachable(this.code.filter((file) => isOfLab(file) && isLabEntry(file)));
+    // A challenge finds its program by its id.
+    const isFlawedProgram = (file: string) =>
+      /\/flawed\/[^/]+$/.test(file) &&
+      ['playground.ts', 'challenges.ts'].some((name) =>
+        this.tree.get(posix.join(file, '../..', name))?.includes(`id: '${posix.basename(file, '.ts')}'`),
+      );
+    const labs = this.reachable(this.code.filter((it) => isOfLab(it) && (isLabEntry(it) || isFlawedProgram(it))));
     const isGiven = (file: string) =>
       this.tree.get(posix.join(file, '../../lab.json'))?.includes(`"${posix.basename(file)}"`);
     return this.code.filter((file) => {

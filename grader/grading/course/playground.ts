@@ -125,9 +125,12 @@ export interface ChallengeText {
 
 /** A public puzzle: steer a given program into a given situation. */
 export interface Challenge extends ChallengeWorld, ChallengeText {
-  /** The id of a known-wrong program. Default: the solution. */
+  /**
+   * The id of a known-wrong program. Default: the solution. With a `repair`, it only names the variant that has the
+   * same flaw, so that no exam sets it.
+   */
   readonly variant?: string;
-  /** The challenge runs the public program in `flawed/ID.ts` instead, shows its flawed lines, and asks for a fix. */
+  /** The challenge runs a public program instead, from flawed/ID.ts. It shows the flawed lines, and asks for a fix. */
   readonly repair?: Repair;
   /** The id of the lesson's step in which students build this themselves, such as "A3". Default: the lab's start. */
   readonly step?: string;

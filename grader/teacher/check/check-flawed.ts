@@ -1,12 +1,9 @@
-/** A challenge's public program is published with its fix, so it must be far from a solution. */
+/** A challenge's public program is published with its fix, so it must earn nothing as a hand-in. */
 import type { Manifest } from '../../grading/course/manifest.ts';
 import type { ProgramSource } from '../../grading/loader/read-program.ts';
 import { shippedSkeleton } from '../../grading/loader/skeletons.ts';
 import { buildInputOf, type FlawedProgram } from '../../web/playground/fix/flawed-program.ts';
 import type { LabCheck } from './lab-check.ts';
-
-/** Of the lab's points. Each rule earns points by itself, so any program that speaks the protocol earns some. */
-const SHARE_MAX = 1 / 3;
 
 /** The skeleton, with the program in each file whose class it has. `replacement` replaces the flawed lines. */
 function asHandIn(manifest: Manifest, label: string, flawed: FlawedProgram, replacement?: string) {
@@ -19,7 +16,7 @@ function asHandIn(manifest: Manifest, label: string, flawed: FlawedProgram, repl
   return { kind: 'files', label, files } satisfies ProgramSource;
 }
 
-/** Only `check --full` runs the long tests too, which usually take more points away. */
+/** Only `check --full` runs the long tests too, because they are slow. */
 export async function checkUseless(check: LabCheck, id: string, flawed: FlawedProgram, fix: string): Promise<void> {
   const { manifest, isFull, grade, say } = check;
   const programs = [
@@ -28,13 +25,13 @@ export async function checkUseless(check: LabCheck, id: string, flawed: FlawedPr
   ];
   for (const program of programs) {
     const report = await grade(program, { quick: true, ...(!isFull && { longTests: [] }) });
-    if (typeof report === 'string') {
-      say(false, `${program.label} cannot be graded as a hand-in: ${report}`);
-      continue;
-    }
-    const most = Math.floor(SHARE_MAX * report.of);
-    const solved = report.parts.filter(({ points, of }) => of > 0 && points === of).map((part) => part.id);
-    say(report.points <= most, `${program.label}: as a hand-in, it earns ${report.points} points (at most ${most})`);
-    if (solved.length > 0) say(false, `${program.label}: as a hand-in, it solves part ${solved.join(', ')}`);
+    if (typeof report === 'string') say(false, `${program.label} cannot be graded as a hand-in: ${report}`);
+    else if (report.points + report.bonus === 0) say(true, `${program.label}: as a hand-in, it earns nothing`);
+    else
+      say(
+        false,
+        `${program.label}: as a hand-in, it earns ${report.points + report.bonus} points. ` +
+          'Cut it down, and let it depend on an option that only its challenge gives it.',
+      );
   }
 }

@@ -72,8 +72,14 @@ export async function loadFlaws(manifest: Manifest): Promise<ProvenFlaw[]> {
 }
 
 /** A worker with the exam's worlds and nothing else. Throws a CourseError. */
-export const examWorkerCode = async (manifest: Manifest): Promise<string> =>
-  challengeWorkerCode(definitionsSource(manifest), courseRoot);
+export async function examWorkerCode(manifest: Manifest): Promise<string> {
+  const code = await challengeWorkerCode(definitionsSource(manifest), courseRoot);
+  if (!code.includes('stillWorks:')) return code;
+  throw new CourseError(
+    `The exam of lab ${manifest.id} would contain the fix of a public challenge, because exam-worlds.ts imports the ` +
+      'file that defines it. Move what the two share to a file of its own.',
+  );
+}
 
 export const loadExamLab = (manifest: Manifest): Promise<LoadedLab> =>
   loadDefinitions(manifest, definitionsSource(manifest));

@@ -58,7 +58,7 @@ const threeAsks = prune({
 
 const oneQuestion: Pick<Challenge, 'stage' | 'nodes' | 'network' | 'requests' | 'prunes'> = {
   stage: { timer: () => 'Time out' },
-  nodes: cast(1),
+  nodes: cast(1).map((it) => ({ ...it, options: { server: 's', resendMs: 100, questions: ['q1', 'q2'] } })),
   network: 'set',
   requests: questions.slice(0, 1),
   prunes: [threeAsks],
@@ -127,6 +127,7 @@ export const playground: Playground = {
           text: 'Deliver ticket 2 to win. For a shorter win, skip the timeout, and press “Again” at s.',
         },
       ],
+      variant: 'a-new-ticket-is-news',
       repair: {
         runsOn: 'the client',
         question: 'The two answers had different keys, so the second looked new. What do they have in common?',
@@ -157,6 +158,7 @@ export const playground: Playground = {
       fix:
         'Before it answers, the server must store which question got which ticket. After ' +
         'a crash, it reads that back.',
+      variant: 'counter-only',
       repair: {
         runsOn: 'the server',
         question: 'The server saved its counter, but not which question had which ticket. What else must it save?',

@@ -195,6 +195,7 @@ export const playground: Playground = {
         'Each broadcast carries a vector that says what its sender had delivered. The receiver holds it back until ' +
         'it has delivered all of that too.',
       step: 'C4',
+      variant: 'waits-for-the-origin-only',
       repair: {
         runsOn: 'every process',
         question:

@@ -159,6 +159,7 @@ const giveUp: Challenge = {
     'long that takes.',
   nodes: oneTransfer.nodes.map((node) => ({ ...node, options: { ...Object(node.options), work: transfer(10) } })),
   step: 'B8',
+  variant: 'aborts-when-in-doubt-for-long',
   repair: {
     runsOn: 'every participant',
     question:

@@ -223,6 +223,7 @@ const challenges: Challenge[] = [
     fix: 'An acceptor must store each promise and each acceptance on disk before it replies.',
     nodes: withBareMajorities,
     step: 'A3',
+    variant: 'nothing-on-disk',
     repair: {
       runsOn: 'every acceptor',
       question:

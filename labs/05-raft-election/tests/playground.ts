@@ -8,10 +8,11 @@ import {
   typed,
   Violation,
 } from '#course';
+import { electionsUpTo, termsUpTo } from '../../shared/raft/tests/challenges.ts';
 import * as raft from './index.ts';
 
 const { cluster, protocol, timeout } = raft;
-const { milestone, property, prune } = typed<raft.RaftTypes>();
+const { milestone, property } = typed<raft.RaftTypes>();
 
 // Rules that forbid acting too early are left out, because the student can fire any timer.
 const partB = [...raft.voteRules, raft.heartbeats, raft.electionStarts];
@@ -57,23 +58,6 @@ const worlds: PlaygroundWorld[] = [
     ...worldOf(...five({ preVote: true, checkQuorum: true })),
   },
 ];
-
-export const termsUpTo = (last: number) =>
-  prune({
-    initial: () => false,
-    on: { send: (isOver: boolean, { message }) => isOver || message.term > last },
-    when: (isOver: boolean) => isOver,
-  });
-
-export const electionsUpTo = (most: number) =>
-  prune({
-    initial: () => 0,
-    on: {
-      status: (count: number, { before, after }) =>
-        count + Number(after?.role === 'candidate' && after.term !== before?.term),
-    },
-    when: (count: number) => count > most,
-  });
 
 const oneLeaderAtATime = property<{ leader: NodeId | null }>({
   id: 'one-leader-at-a-time',
@@ -135,6 +119,7 @@ const challenges: Challenge[] = [
       'A server voted, crashed, and voted again in the same term. Two majorities always share a server, and that ' +
       'server’s single vote is all that limits a term to one leader.',
     fix: 'Storing the vote is not enough. A server must also read it back when it restarts.',
+    variant: 'vote-not-restored',
     repair: {
       runsOn: 'every server',
       question: 'A server saved its vote, but did not read it back when it restarted. What should this line say?',
@@ -151,6 +136,7 @@ const challenges: Challenge[] = [
     },
     step: 'A1',
     crashes: { most: 1 },
+    nodes: threeServers.nodes.map((it) => ({ ...it, options: { ...Object(it.options), voters: ['s1', 's2', 's3'] } })),
     prunes: [termsUpTo(1)],
     goal: raft.electionSafety,
   },

@@ -147,6 +147,7 @@ const loseAnEntry: Challenge = {
     'A leader counts copies only of entries from its own term. Committing one of ' +
     'those commits all entries before it.',
   step: 'A6',
+  variant: 'old-term-commit',
   repair: {
     runsOn: 'the leader',
     question:
@@ -189,6 +190,7 @@ const commitByReading: Challenge = {
   difficulty: 3,
   shipped: { system: 'jgroups-raft', version: '1.1.4' },
   step: 'C3',
+  variant: 'read-commits-the-log',
   repair: {
     runsOn: 'the leader',
     question:

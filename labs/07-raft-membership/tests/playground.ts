@@ -152,6 +152,7 @@ const splitTheCluster: Challenge = {
     'A leader must commit an entry from its own term before it changes the configuration. Then s4 would have had ' +
     'that entry, and would have refused to vote for s1.',
   step: 'A4',
+  variant: 'no-own-commit',
   repair: {
     runsOn: 'the leader',
     question:
@@ -198,6 +199,7 @@ const smallQuorum: Challenge = {
   difficulty: 4,
   shipped: { system: 'MicroRaft', version: '0.9' },
   step: 'A1',
+  variant: 'half-commits',
   repair: {
     runsOn: 'the leader',
     question: 's2 committed an entry that only two of its four voters had. How many must have it?',
@@ -249,6 +251,7 @@ const splitWhileGrowing: Challenge = {
   difficulty: 5,
   shipped: { system: 'Apache Ratis', version: '3.3.0' },
   step: 'D3',
+  variant: 'inherited-joint-ends-at-once',
   repair: {
     runsOn: 'the leader',
     question:

@@ -93,6 +93,7 @@ export const challenges: Challenge[] = [
       'refused.',
     protocol: lab.partC.protocol,
     step: 'C2',
+    variant: 'fence-after-reading',
     repair: {
       runsOn: 't1 and t2',
       question:

@@ -80,6 +80,7 @@ const writeSkew: Challenge = {
     'abort.',
   protocol: lab.parts.C.protocol,
   step: 'C2',
+  variant: 'no-read-locks',
   repair: {
     runsOn: 'both groups',
     question:

@@ -1,8 +1,7 @@
 /** The worlds of lab 05's exam. Students receive this code, so its ids and strings must give away no answer. */
 import { type ChallengeWorld, type NodeId, type NodePlan, typed, Violation } from '#course';
 import * as raft from '#lab/05-raft-election';
-import { electionsUpTo, termsUpTo } from '../../../labs/05-raft-election/tests/playground.ts';
-import { elections, entriesUpTo } from '../../../labs/shared/raft/tests/challenges.ts';
+import { elections, electionsUpTo, entriesUpTo, termsUpTo } from '../../../labs/shared/raft/tests/challenges.ts';
 
 const { property } = typed<raft.RaftTypes>();
 

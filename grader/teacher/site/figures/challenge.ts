@@ -14,7 +14,7 @@ export type ChapterChallenge = Omit<Challenge, 'protocol' | 'variant' | 'repair'
         readonly repair?: never;
       }
     | {
-        /** Role → the name of a class that the chapter's `flawed/ID.ts` exports. Each class needs a `status`. */
+        /** Role → the name of a class that the chapter's flawed/ID.ts exports. Each class needs a `status`. */
         readonly roles: { readonly [role: string]: string };
         readonly repair: Repair;
       }

@@ -34,6 +34,6 @@ export interface ChallengeFileData extends ChallengePageData {
   readonly isServed?: boolean;
 }
 
-/** These paths are relative to the challenge's page. A POST to the second has the player's lines, and gets `Compiled`. */
+/** Both are relative to the challenge's page. A POST to the second has the player's lines, and gets `Compiled`. */
 export const FIX_WORKER = 'fix-worker.js';
 export const compilePath = (challenge: string): string => `${challenge}.compiled.json`;

@@ -1,7 +1,7 @@
 /** Runs a challenge's public program for the model checker, and notes when its flawed lines run. */
 import type { Setting } from '../../../engine/model-checker/nodes/handler-runner.ts';
 import { LocalStates } from '../../../engine/model-checker/nodes/local-states.ts';
-import type { NodeRunner } from '../../../engine/model-checker/nodes/node-runner.ts';
+import type { Answer, NodeRunner, Question } from '../../../engine/model-checker/nodes/node-runner.ts';
 import type { LiveProgram, SiteListener, StartBoot } from '../../../engine/simulator/live-backend.ts';
 import { isObject } from '../../../engine/tracer/evaluation.ts';
 import type { Site } from '../../../engine/tracer/sites.ts';
@@ -25,18 +25,27 @@ export function flawedRunner(built: BuiltProgram, watched: LineRange, { roles }:
     const listening = (start: StartBoot): StartBoot => {
       return (hooks) => start({ ...hooks, sites: watcher });
     };
+    let engineNote: string | undefined;
     const program: LiveProgram = {
+      engineNote: (text) => (engineNote = text),
       start: listening(load(code, built.stateless)),
       ...(built.stateless && { fresh: listening(load(code)) }),
       where: whereIn(built),
       literals: built.literals,
       classes: Object.fromEntries(classes),
     };
-    const states = new LocalStates(setting, program, undefined, () => watcher.clear());
-    return {
-      answer: (questions) => questions.map((it) => ({ ...states.answerOne(it), note: watcher.note })),
-      audit: (history) => states.audit(history),
+    const states = new LocalStates(setting, program, undefined, () => {
+      watcher.clear();
+      engineNote = undefined;
+    });
+    const answerOne = (question: Question): Answer => {
+      const { nodeError, ...answer } = states.answerOne(question);
+      // No grade depends on this text, so it may quote the JavaScript engine.
+      const explained =
+        nodeError && engineNote ? { ...nodeError, text: `${nodeError.text}: ${engineNote}` } : nodeError;
+      return { ...answer, nodeError: explained, note: watcher.note };
     };
+    return { answer: (questions) => questions.map(answerOne), audit: (history) => states.audit(history) };
   };
 }
 

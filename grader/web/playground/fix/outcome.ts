@@ -31,7 +31,7 @@ export function describeOutcome(outcome: Outcome, limits: string, linesBefore: n
     case 'same-attack':
       return {
         title: 'Your attack still works',
-        text: `With your code, the same ${countOfMoves(outcome.moves)} still violate the rule.`,
+        text: `With your code, the rule is still violated after ${countOfMoves(outcome.moves)}.`,
       };
     case 'other-attack':
       return {
@@ -83,7 +83,7 @@ export function describeOutcome(outcome: Outcome, limits: string, linesBefore: n
 }
 
 export const describeMilestones = (reached: readonly string[]): string =>
-  `The model checker has found runs which show that ${listOf(reached)}.`;
+  `The model checker has confirmed that ${listOf(reached)}.`;
 
 /** The green banner. `last`: the position after the replay's moves. */
 export function heldAfter({ moves, refusal, differsAt }: Replay, last: Pick<Position, 'history'>): Held {

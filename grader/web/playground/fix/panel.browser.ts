@@ -216,8 +216,11 @@ export class FixPanel {
     const title = 'Your attack, on your code';
     if (outcome.kind === 'same-attack')
       await watch({ title, moves: outcome.moves, headline: 'Your attack still works' });
-    if (outcome.kind === 'error' && outcome.moves.length > 0)
-      await watch({ title: outcome.replay ? 'A run in which your code fails' : title, moves: outcome.moves });
+    if (outcome.kind === 'error' && outcome.moves.length > 0) {
+      // A node whose restart fails has no state that the stage could show.
+      const moves = outcome.moves.at(-1)?.startsWith('restart ') ? outcome.moves.slice(0, -1) : outcome.moves;
+      await watch({ title: outcome.replay ? 'A run in which your code fails' : title, moves });
+    }
     if (outcome.kind === 'stalls') await watch({ title, moves: outcome.replay.moves });
     if (outcome.kind !== 'fixed' && outcome.kind !== 'other-attack' && outcome.kind !== 'unfinished') return;
     if (outcome.replay === undefined) return;

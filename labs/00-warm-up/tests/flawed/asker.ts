@@ -1,13 +1,16 @@
-/** Just enough of a client for the challenges. It knows only the questions q1 and q2, and only the server s. */
+/** Just enough of a client for the challenges. It needs a list of all questions, which only they provide. */
 import { Node } from '#contract';
 import type { Answer, Answered, ClientStatus, Message, Request } from '../../messages.ts';
 
-export abstract class Asker extends Node<Message, Request, Answered> {
+export type Options = { readonly questions: readonly string[] };
+
+export abstract class Asker extends Node<Message, Request, Answered, Options> {
+  private readonly questions = [...this.options.questions];
   status: ClientStatus = { waiting: 0 };
 
   override onRequest({ id }: Request) {
     this.status = { waiting: 1 };
-    this.onTimer(id === 'q1' ? 'q1' : 'q2');
+    if (this.questions.includes(id)) this.onTimer(id);
   }
 
   override onTimer(id: string) {

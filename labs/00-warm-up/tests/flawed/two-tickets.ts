@@ -1,7 +1,7 @@
-/** Just enough of a server for the challenge. It has room for the questions q1 and q2, and ignores all others. */
+/** Just enough of a server for the challenge. It needs a list of all questions, which the lab does not provide. */
 import { Node, type NodeId } from '#contract';
 import type { Answer, Message, ServerStatus } from '../../messages.ts';
-import { Asker } from './asker.ts';
+import { Asker, type Options } from './asker.ts';
 
 export class Client extends Asker {
   onAnswer(answer: Answer) {
@@ -9,10 +9,10 @@ export class Client extends Asker {
   }
 }
 
-type Id = 'q1' | 'q2';
-type Tickets = { [id in Id]?: number };
+type Tickets = { [id: string]: number };
 
-export class Server extends Node<Message, never, never> {
+export class Server extends Node<Message, never, never, Options> {
+  private readonly questions = [...this.options.questions];
   private count = 0;
   private tickets: Tickets = {};
 
@@ -22,7 +22,7 @@ export class Server extends Node<Message, never, never> {
     this.count = saved.count;
     this.tickets = saved.tickets;
   }
-  ticketFor(id: Id) {
+  ticketFor(id: string) {
     const tickets = this.tickets;
     tickets[id] ??= ++this.count;
     const count = this.count;
@@ -34,7 +34,7 @@ export class Server extends Node<Message, never, never> {
   // excerpt:end
 
   override onMessage(from: NodeId, { id }: Message) {
-    if (id === 'q1' || id === 'q2') this.send(from, { type: 'answer', id, ticket: this.ticketFor(id) });
+    if (this.questions.includes(id)) this.send(from, { type: 'answer', id, ticket: this.ticketFor(id) });
   }
 
   private load() {

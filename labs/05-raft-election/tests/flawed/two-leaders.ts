@@ -1,13 +1,14 @@
 /**
  * Just enough of Raft for the challenge: the first election of three servers. It has no logs, no heartbeats and no
- * second term, so it is no starting point for the lab.
+ * second term, and it needs an option that only the challenge gives it. It is no starting point for the lab.
  */
 import { Node, type NodeId } from '#contract';
 import type { HardState, Message, Role, Status } from '../../messages.ts';
 
 const TERM = 1;
 
-export class Server extends Node<Message, never, never> {
+export class Server extends Node<Message, never, never, { readonly voters: readonly NodeId[] }> {
+  private readonly others = this.options.voters.filter((it) => it !== this.self);
   private role: Role = 'follower';
   private term = 0;
   private votedFor: NodeId | null = null;
@@ -22,10 +23,10 @@ export class Server extends Node<Message, never, never> {
     this.waitForElection();
   }
   onRequestVote(candidate: NodeId) {
-    const vote = this.votedFor ?? candidate;
-    this.votedFor = vote;
+    this.votedFor ??= candidate;
     this.save();
-    this.reply(candidate, vote === candidate);
+    const ok = this.votedFor === candidate;
+    this.reply(candidate, ok);
   }
   // excerpt:end
 
@@ -41,7 +42,7 @@ export class Server extends Node<Message, never, never> {
     this.term = TERM;
     this.votedFor = this.self;
     this.save();
-    this.broadcast({ type: 'requestVote', term: TERM, lastLogIndex: 0, lastLogTerm: 0 });
+    for (const it of this.others) this.send(it, { type: 'requestVote', term: TERM, lastLogIndex: 0, lastLogTerm: 0 });
   }
 
   private waitForElection() {

@@ -8,6 +8,23 @@ const { prune } = typed<RaftTypes>();
 export const withCandidates = (candidates: readonly NodeId[], nodes: readonly NodePlan[]): NodePlan[] =>
   nodes.map((node) => ({ ...node, options: { ...Object(node.options), candidates } }));
 
+export const termsUpTo = (last: number) =>
+  prune({
+    initial: () => false,
+    on: { send: (isOver: boolean, { message }) => isOver || message.term > last },
+    when: (isOver: boolean) => isOver,
+  });
+
+export const electionsUpTo = (most: number) =>
+  prune({
+    initial: () => 0,
+    on: {
+      status: (count: number, { before, after }) =>
+        count + Number(after?.role === 'candidate' && after.term !== before?.term),
+    },
+    when: (count: number) => count > most,
+  });
+
 /** Ends a challenge's path when a server stands for a term after its `last`, or has no `last` and stands at all. */
 export const elections = (last: { readonly [candidate: NodeId]: number }) =>
   prune({
