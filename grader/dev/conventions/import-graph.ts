@@ -123,13 +123,7 @@ export class ImportGraph {
       'grader/dev/tiers/main.ts',
     ]);
     const isOfLab = (file: string) => /^(labs|solutions)\/(shared\/)?[^/]+\/tests\//.test(file);
-    // A challenge finds its program by its id.
-    const isFlawedProgram = (file: string) =>
-      /\/flawed\/[^/]+$/.test(file) &&
-      ['playground.ts', 'challenges.ts'].some((name) =>
-        this.tree.get(posix.join(file, '../..', name))?.includes(`id: '${posix.basename(file, '.ts')}'`),
-      );
-    const labs = this.reachable(this.code.filter((it) => isOfLab(it) && (isLabEntry(it) || isFlawedProgram(it))));
+    const labs = this.reachable(this.code.filter((file) => isOfLab(file) && isLabEntry(file)));
     const isGiven = (file: string) =>
       this.tree.get(posix.join(file, '../../lab.json'))?.includes(`"${posix.basename(file)}"`);
     return this.code.filter((file) => {

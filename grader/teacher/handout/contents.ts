@@ -79,7 +79,7 @@ async function labFiles(lab: Manifest, selection: Selection, root: string): Prom
   for (const path of filesUnder(`labs/${id}`, root)) {
     const name = posix.relative(`labs/${id}`, path);
     if (
-      /^tests\/((cluster|picture|playground|stage|steps\/index|worlds\/domain)\.ts$|etcd\/)/.test(name) ||
+      /^tests\/((cluster|picture|playground|stage|steps\/index|worlds\/domain)\.ts$|etcd\/|flawed\/)/.test(name) ||
       handout.includes(`](${name})`)
     )
       copy(path);

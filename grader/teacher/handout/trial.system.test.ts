@@ -30,6 +30,9 @@ test('a copy with only lab 06 runs a real cluster, and the playground with its c
   expect([await running.ended, running.printed()]).toEqual([0, expect.stringContaining('Ready.')]);
   writeFiles(folder, await graphFiles([lab]));
   expect(await started(folder, 'play 06 --out page.html'.split(' ')).ended).toBe(0);
+  // This needs the challenge's public program, and the one that it shares with lab 07.
+  expect(await started(folder, 'play 06 --challenge lose-an-entry --out page.html'.split(' ')).ended).toBe(0);
+  expect(readFileSync(join(folder, 'page.html'), 'utf8')).toContain('"excerpt":');
   // If the command cannot be bundled, it falls back to its sources, and is merely slow.
   expect(readdirSync(join(folder, 'node_modules/.cache/lockstep'))).toContainEqual(expect.stringMatching(/-cli\.cjs$/));
 });
