@@ -206,7 +206,7 @@ export const playground: Playground = {
       },
       protocol: clocks.vectorProtocol,
       goal: clocks.causalDelivery,
-      nodes,
+      nodes: nodes.map((it) => ({ ...it, options: { start: [0, 0, 0] } })),
       network: 'multiset',
       requests: [requestAt(0, 'p1', broadcast('Q')), requestAt(0, 'p2', broadcast('A'))],
       // Otherwise A could cause Q, and delivering Q first would win too.

@@ -1,6 +1,7 @@
 /**
  * The program of the challenge `answer-first`. It is no solution to part C: it knows only three processes and only
- * broadcasts, its clock counts nothing but deliveries, and it can hold back just one message.
+ * broadcasts, its clock counts nothing but deliveries, and it can hold back just one message. It gets its first counts
+ * from an option that only the challenge gives it.
  */
 import { Node, type NodeId } from '#contract';
 import type { Vector, VectorMessage, VectorOutput, VectorRequest, VectorStatus } from '../../messages.ts';
@@ -12,8 +13,8 @@ type Broadcast = { readonly id: string; readonly sender: Process; readonly after
 const vectorOf = ({ p1, p2, p3 }: Counts): Vector => [p1, p2, p3];
 const countsOf = ([p1 = 0, p2 = 0, p3 = 0]: Vector): Counts => ({ p1, p2, p3 });
 
-export class VectorClock extends Node<VectorMessage, VectorRequest, VectorOutput> {
-  private readonly delivered = countsOf([]);
+export class VectorClock extends Node<VectorMessage, VectorRequest, VectorOutput, { readonly start: Vector }> {
+  private readonly delivered = countsOf(this.options.start);
   private heldBack: Broadcast | null = null;
 
   get status(): VectorStatus {
