@@ -208,6 +208,7 @@ export const playground: Playground = {
       goal: clocks.causalDelivery,
       nodes: nodes.map((it) => ({ ...it, options: { start: [0, 0, 0] } })),
       network: 'multiset',
+      stage: { message: ({ id }) => (id === 'Q' ? 'Question Q' : 'Answer A') },
       requests: [requestAt(0, 'p1', broadcast('Q')), requestAt(0, 'p2', broadcast('A'))],
       // Otherwise A could cause Q, and delivering Q first would win too.
       opening: ['request p1'],

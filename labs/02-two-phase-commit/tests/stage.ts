@@ -94,7 +94,7 @@ function message(message: CommitMessage): string | undefined {
     case 'inquire':
       return `Outcome of ${tx}?`;
     case 'answer':
-      return message.outcome === 'uncertain' ? `Uncertain of ${tx}` : `${tx} ${done(message.outcome)}`;
+      return message.outcome === 'uncertain' ? `Uncertain about ${tx}` : `${tx} ${done(message.outcome)}`;
     default:
       return undefined;
   }

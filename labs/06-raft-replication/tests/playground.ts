@@ -10,6 +10,7 @@ import {
   timersUpTo,
 } from '#course';
 import { elections, firstLeader, withCandidates } from '../../shared/raft/tests/challenges.ts';
+import { abridgedFields, phraseWithRound } from '../../shared/raft/tests/stage.ts';
 import { commits, nothingIsLost, put, read, readReturnsWrite } from './challenges.ts';
 import * as raft from './index.ts';
 
@@ -160,6 +161,7 @@ const loseAnEntry: Challenge = {
   goal: nothingIsLost,
   nodes: withCandidates(['s1', 's3'], servers([[1, 2], [1], [1, 3]], { maxEntries: 1 })),
   network: 'set',
+  stage: { fields: abridgedFields({ showCommand: () => undefined }) },
   partition: [['s1'], ['s3']],
   prunes: [elections({ s1: 5, s3: 5 })],
 };
@@ -203,6 +205,7 @@ const commitByReading: Challenge = {
   goal: nothingIsLost,
   nodes: withCandidates(['s1', 's2'], servers([[], [], []])),
   network: 'multiset',
+  stage: { message: phraseWithRound },
   partition: [['s1'], ['s3']],
   opening: firstLeader('s2'),
   requests: toLeader(put, read),

@@ -11,6 +11,7 @@ import {
 import { commits } from '../../06-raft-replication/tests/challenges.ts';
 import { pace, putX, timesOf } from '../../06-raft-replication/tests/playground.ts';
 import { elections, withCandidates } from '../../shared/raft/tests/challenges.ts';
+import { abridgedFields } from '../../shared/raft/tests/stage.ts';
 import * as raft from './index.ts';
 
 const { milestone } = typed<raft.MembershipTypes>();
@@ -128,6 +129,8 @@ const shrinking = machines('s1 s2 s3 s4', raft.configuration('s1 s2 s3 s4'), {
   s1: { term: 2, log: [raft.change(1, 's1 s3 s4')] },
 });
 
+const withoutVotes = { fields: abridgedFields({ omitsVote: true }) };
+
 const splitTheCluster: Challenge = {
   id: 'split-the-cluster',
   title: 'Split the cluster',
@@ -167,6 +170,7 @@ const splitTheCluster: Challenge = {
   goal: raft.quorumsOverlap,
   nodes: withCandidates(['s1', 's2'], shrinking),
   network: 'set',
+  stage: withoutVotes,
   partition: [['s1'], ['s2', 's3']],
   requests: [{ at: 0, node: 's2', request: raft.remove(1, 's1') }],
   prunes: [elections({ s1: 3, s2: 2 })],
@@ -213,6 +217,7 @@ const smallQuorum: Challenge = {
   goal: raft.quorumsOverlap,
   nodes: splitTheCluster.nodes,
   network: 'set',
+  stage: withoutVotes,
   partition: [['s1'], ['s2', 's3']],
   prunes: [elections({ s1: 3, s2: 2 })],
 };
@@ -225,6 +230,15 @@ const growing = machines('s1 s2 s3 s4 s5', raft.configuration('s1 s2 s3', 's4 s5
   s4: joint,
   s5: joint,
 });
+
+/** The voters are always s1 to s3, s1 to s5, or both. */
+const whileGrowing = {
+  fields: abridgedFields({
+    omitsVote: true,
+    showCommand: ({ type, next }) => (type !== 'configuration' ? undefined : next === null ? 'new' : 'joint'),
+    showVoters: (voters) => `${voters[0]}–${voters.at(-1)}`,
+  }),
+};
 
 const splitWhileGrowing: Challenge = {
   id: 'split-while-growing',
@@ -265,6 +279,7 @@ const splitWhileGrowing: Challenge = {
   goal: raft.quorumsOverlap,
   nodes: withCandidates(['s1', 's3'], growing),
   network: 'multiset',
+  stage: whileGrowing,
   partition: [['s1', 's4', 's5'], ['s3']],
   prunes: [timersUpTo({ s1: 1, s3: 1 })],
 };

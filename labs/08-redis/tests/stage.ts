@@ -88,7 +88,7 @@ const showPosition = ({ replId, offset }: Position): string => `${replId ?? 'non
 function replicationWords(message: Message): string | undefined {
   switch (message.type) {
     case 'psync':
-      return message.replId === null ? 'Psync: I’m new' : `Psync from ${showPosition(message)}`;
+      return message.replId === null ? 'Psync: I’m new' : `Psync at ${showPosition(message)}`;
     case 'ack':
       return `Ack ${showPosition(message)}`;
     case 'stream':

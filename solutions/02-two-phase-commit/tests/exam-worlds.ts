@@ -54,6 +54,8 @@ const oneTransfer = {
     nodeOf('p2', 'participant', { bob: 100 }),
   ],
   network: 'set',
+  // A node has one timer for each transaction, whose name ends with that transaction.
+  stage: { timer: (name) => `Time out on ${name.split(' ').at(-1)}` },
   requests: [{ at: 0, node: 'c1', request: rent }],
   prunes: [timeoutsOnlyAt(['c1', 'p1'])],
   limits: 'no crashes, and timeouts only at c1 and p1',

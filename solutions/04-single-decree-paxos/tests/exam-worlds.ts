@@ -40,6 +40,7 @@ const rivals = {
   protocol,
   nodes: agents({ proposers: 2 }),
   network: 'set',
+  stage: { timer: () => 'Time out' },
   requests: [
     { at: 0, node: 'p1', request: propose('x') },
     { at: 0, node: 'p2', request: propose('y') },

@@ -10,6 +10,7 @@ import {
   VALUE,
 } from '../../../labs/06-raft-replication/tests/challenges.ts';
 import { campaign, elections, firstLeader } from '../../../labs/shared/raft/tests/challenges.ts';
+import { phraseWithRound } from '../../../labs/shared/raft/tests/stage.ts';
 
 const { property, prune } = typed<raft.ReplicationTypes>();
 
@@ -47,7 +48,12 @@ const timeoutsUpTo = (most: number) =>
 
 const noopCommitted = firstLeader('s2 s3');
 
-const common = { protocol: raft.protocol, nodes: raft.servers([{}, {}, {}]), network: 'multiset' } as const;
+const common = {
+  protocol: raft.protocol,
+  nodes: raft.servers([{}, {}, {}]),
+  network: 'multiset',
+  stage: { message: phraseWithRound },
+} as const;
 
 export const worlds: ChallengeWorld[] = [
   {

@@ -9,10 +9,12 @@ import {
   requestsTo,
 } from '../../../labs/06-raft-replication/tests/challenges.ts';
 import { campaign, entriesUpTo, firstLeader } from '../../../labs/shared/raft/tests/challenges.ts';
+import { abridgedFields, phraseWithRound } from '../../../labs/shared/raft/tests/stage.ts';
 
 const { change, configuration, machines } = raft;
 
-const common = { protocol: raft.protocol, network: 'multiset' } as const;
+const stage = { fields: abridgedFields({ omitsVote: true }), message: phraseWithRound };
+const common = { protocol: raft.protocol, network: 'multiset', stage } as const;
 
 const deliveries = 'the delivery of any message except a later leader’s appendEntries';
 
