@@ -42,6 +42,7 @@ test('students get what they open, run or import, but nothing secret, even if it
       'run.svg',
       'messages.ts',
       'tests/given.ts',
+      'tests/stage.ts',
       'tests/steps/index.ts',
       'tests/worlds/domain.ts',
       'tests/etcd/a.go',

@@ -38,8 +38,10 @@ export function envelope(message: SceneMessage, { route, classes, at, open, poin
     phrase.seal === undefined ? nothing : html`<span class="stage-seal ${tintOf(phrase.seal)}">${phrase.seal}</span>`;
   const verb = move === undefined || menu !== undefined ? 'Message' : 'Deliver';
   const refusal = move?.refusal === undefined ? nothing : html`<b>${move.refusal}</b> `;
+  // A phrase that needs two lines breaks at its punctuation, if it has any.
+  const clauses = phrase.words.split(/(?<=[,.]) /).map((it, i) => html`${i > 0 ? ' ' : nothing}<span>${it}</span>`);
   const content = html`<span class="stage-paper" aria-hidden="true">${flap}${seal}
-      <b>${phrase.words}</b><small>${note ?? route ?? `${from} to ${to}`}</small></span>
+      <b>${clauses}</b><small>${note ?? route ?? `${from} to ${to}`}</small></span>
     <span class="stage-spoken">${verb} ${messageWords(message)}:</span>
     <span class="stage-raw">${refusal}<code>${raw}</code></span>`;
   return html`<button type="button" class=${classMap({ 'stage-envelope': true, ...states, ...classes })}
