@@ -95,7 +95,7 @@ export function mapMarkup(stations: readonly MapStation[]): string {
 /** The grid's columns. A step's share of the width follows its longest text, and only a gap with a bend is wide. */
 function columnsOf({ steps, placeOf }: MapLayout<MapStation>, routes: readonly Route<MapStation>[]): string {
   const texts = routes.flatMap(({ name = '', stations }) => [
-    { step: placeOf(stations[0]).step - 1, length: name.length },
+    { step: placeOf(stations[0]).step - 1, length: name.length + 2 }, // with its padding
     // The label of a chapter without a lab is set smaller.
     ...stations.map((it) => ({ step: placeOf(it).step, length: stripTags(it.label).length * (it.lab ? 1 : 0.85) })),
   ]);

@@ -110,7 +110,7 @@ test('the chosen theme stays, but paper is white and has the answers', async () 
   const answer = () => page.evaluate(() => document.querySelector('details > p')?.checkVisibility());
   await page.getByRole('button', { name: 'Dark theme' }).click();
   await page.reload();
-  expect([await paper(), await answer()]).toEqual(['rgb(20, 23, 29)', false]);
+  expect([await paper(), await answer()]).toEqual(['rgb(30, 34, 44)', false]);
   await page.emulateMedia({ media: 'print' });
   expect([await paper(), await answer(), await page.locator('aside').isVisible()]).toEqual([
     'rgb(255, 255, 255)',
