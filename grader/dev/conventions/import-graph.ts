@@ -118,6 +118,7 @@ export class ImportGraph {
       ...this.code.filter(isTest),
       ...this.code.filter((file) => this.tree.get('vitest.config.ts')?.includes(`'${file}'`)),
       'grader/dev/bench/main.ts',
+      'grader/dev/pictures/main.ts',
       'grader/dev/mutation/main.ts',
       'grader/dev/stability/save.ts',
       'grader/dev/tiers/main.ts',

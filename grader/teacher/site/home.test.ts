@@ -1,6 +1,8 @@
 /** The home page's cluster, buttons and map, and the link previews of all pages. */
-import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
+import { loadManifest } from '../../grading/loader/load-manifest.ts';
+import { shortestWin } from '../../web/playground/challenge/play.fixture.ts';
+import { graphFile, loadLab } from '../../web/playground/load-lab.ts';
 import { clusterFile, courseWithCluster, given, notes, smallCourse, withChallenge } from './course.fixture.ts';
 import { CLUSTER_SCRIPT } from './home-cluster.ts';
 import { PREVIEW_IMAGE } from './link-preview.ts';
@@ -47,10 +49,10 @@ test.each([
   });
   const build = new Publisher(root).open({ ...edition, readers: 'instructors', ...options });
   const page = String(await build.file('index.html'));
-  const graph = await build.file('assets/labs/04-single-decree-paxos/graphs/two-values.json.gz');
-  const moves = graph && JSON.parse(gunzipSync(graph).toString()).fewestMoves;
+  const lab = await loadLab(loadManifest('04-single-decree-paxos'));
+  const win = shortestWin(lab.playground, 'two-values', (await graphFile(lab, 'two-values')).toString('base64'));
   const button = /<a class="play" href="challenges\/two-values.html">(.*?)</.exec(page)?.[1];
-  expect([button, build.problems]).toEqual([expected?.replace('MOVES', moves), []]);
+  expect([button, build.problems]).toEqual([expected?.replace('MOVES', String(win.length)), []]);
 });
 
 test('the map links to what is released, and gives a lab without a chapter its own station', async () => {

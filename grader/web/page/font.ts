@@ -23,3 +23,6 @@ export function inlineFont(): string {
   inlined ??= `/*\n${fontLicence()}*/\n${fontFace(`data:font/woff2;base64,${fontFile().toString('base64')}`)}`;
   return inlined;
 }
+
+/** Makes a single-file page 100 kB smaller. It then uses the system's font. */
+export const withoutFont = (page: string): string => page.replace(inlineFont(), '');

@@ -217,8 +217,11 @@ describe('nothing on the page says whose program it is', () => {
     expect(JSON.stringify(report.failures)).toContain('Zebedee Long');
     const page = await pageOf([student('20261234', report, '20261234', 'Zebedee Long')]);
     expect(page).toMatch(/<svg.*anon1.*data-page/s);
-    // The viewer's script is the same for every class, and has words such as "seed". Its data is still searched.
-    const said = page.replace(/&#60;script&#62;.*?&#60;\/script&#62;/gs, '').replaceAll('&#34;seed&#34;:null', '');
+    // The font and the viewer's script are the same for every class, and have words such as "seed".
+    const withoutFonts = page.replace(/The Recursive Project.*?base64,[\w+/=]+/gs, '');
+    const said = withoutFonts
+      .replace(/&#60;script&#62;.*?&#60;\/script&#62;/gs, '')
+      .replaceAll('&#34;seed&#34;:null', '');
     expect(said).toMatch(/application\/json.*anon1/s);
     expect(said).not.toMatch(/zeb|\bLong\b|20261234|client\.ts|\bseed\b|was here/i);
   });

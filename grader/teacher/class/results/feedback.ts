@@ -12,6 +12,7 @@ import { renderJson } from '../../../views/reports/json.ts';
 import { hang } from '../../../views/reports/layout.ts';
 import { plainPage } from '../../../views/reports/style.ts';
 import { renderText } from '../../../views/reports/text.ts';
+import { withoutFont } from '../../../web/page/font.ts';
 import { staticPage } from '../../../web/page/pages.ts';
 import { renderHtml } from '../../../web/report/html.ts';
 import { type ZipEntry, zipOf } from '../../handout/zip.ts';
@@ -80,7 +81,10 @@ export async function feedbackOf(
     const words = [...grade, ...remarks, ...(result.score === undefined ? [] : [withheldWords(lab)])];
     return new Map([
       ['feedback.txt', asPlainText([title, ...words])],
-      ['feedback.html', await staticPage(title, `<main><h1>${escaped(title)}</h1>${asHtml(words)}</main>`)],
+      [
+        'feedback.html',
+        withoutFont(await staticPage(title, `<main><h1>${escaped(title)}</h1>${asHtml(words)}</main>`)),
+      ],
     ]);
   }
   const transcripts = report.failures.flatMap(({ counterexample }) => counterexample?.transcript ?? []);
@@ -105,7 +109,8 @@ export async function feedbackOf(
   const text = renderText(report, { ...plainPage, files, runsFolder: RUNS, linesAdded: lead.split('\n').length });
   return new Map<string, Content>([
     ['feedback.txt', lead + text],
-    ['feedback.html', page],
+    // Platforms limit the size of a class's feedback, which would have a copy of the font for each student.
+    ['feedback.html', withoutFont(page)],
     ['report.json', renderJson(report)],
     ...transcripts.map(({ name, base64 }) => [`${RUNS}/${name}`, Buffer.from(base64, 'base64')] as const),
   ]);
