@@ -65,7 +65,7 @@ const PictureAfter = Type.Object({ event: Type.Integer(), picture: PictureOfStat
 /** A run on the stage. The messages in flight and the cut links follow from its events. */
 export interface StagedRun {
   readonly layout: Layout;
-  /** For each event that can be shown, in order: the nodes that have changed since the one before. The first has all. */
+  /** For each event that can be shown, in order: the nodes that have changed since the last. The first has all. */
   readonly steps: readonly { readonly event: number; readonly changed: readonly NodeState[] }[];
   /** What the envelopes say. `sent`: the refs of the sends. Any other message is shown by its type. */
   readonly phrases: readonly { readonly phrase: Phrase; readonly sent: readonly number[] }[];

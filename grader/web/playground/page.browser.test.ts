@@ -209,7 +209,7 @@ test('a program that never returns is stopped, and the page stays usable', async
   await page
     .getByLabel('World or challenge')
     .selectOption({ index: (await page.locator('.toolbar option').count()) - 1 });
-  await page.getByText('fewest possible').waitFor();
+  await page.locator('.challenge-card').waitFor();
   expect(await page.locator('.card.failed').count()).toBe(0);
 });
 

@@ -15,7 +15,7 @@ function runControls(player: Player) {
   return html`${button('Start again', () => player.startAgain())}
     ${isWorld ? button('New seed', () => player.startAgain(player.run.seed + 1)) : nothing}
     ${isWorld ? faultsButton(player) : nothing}
-    <p class="key tip">Click a node or an envelope for more moves.</p>
+    <p class="key tip">Click a node for more moves.</p>
     <div class="end">${saveControl(player)} ${dropDown('Help', help(player))}</div>`;
 }
 

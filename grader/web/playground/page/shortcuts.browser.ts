@@ -24,7 +24,7 @@ export function listenForShortcuts(root: HTMLElement, player: Player, isVisible:
     const hasFocus = event.target instanceof Node && focused?.matches(control) && focused.contains(event.target);
     if (isByMouse && hasFocus) root.focus({ preventScroll: true });
   };
-  root.addEventListener('click', takeFocusFrom('button'));
+  root.addEventListener('click', takeFocusFrom('button:not(.link *)'));
   root.addEventListener('change', takeFocusFrom('select'));
 }
 
