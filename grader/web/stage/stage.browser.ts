@@ -63,7 +63,8 @@ class StageView implements Controller {
     this.draw();
     // The host is still rendering, so a new stage is not in the document yet.
     if (!root.isConnected) queueMicrotask(() => this.draw());
-    if (focused !== null && !root.matches(':focus-within')) this.focusNear(focusedNode, before);
+    // In Chromium, `:focus-within` does not see the focus in the popup, because that is in the top layer.
+    if (focused !== null && !root.contains(document.activeElement)) this.focusNear(focusedNode, before);
     const { around, placed } = placement;
     if (around !== undefined && placement.arrangement === arrangement && !prefersReducedMotion())
       animate(content, around, before, snapshotOf(content, scene, placed));
