@@ -122,7 +122,11 @@ describe('a fix', () => {
       "this.done = this.storage.get('up') ? ['a', 'b'] : []; this.storage.set('up', true);",
       { kind: 'stalls' },
     ],
-    ['never ends', `${reference}\nfor (;;) {}`, { kind: 'error', moves: [], line: 2 }],
+    [
+      'never ends',
+      `${reference}\nfor (;;) {}`,
+      { kind: 'error', moves: [], line: 2, text: expect.stringContaining('endless') },
+    ],
     [
       'throws in the attack',
       `${reference}\nif (saved.length > 0) saved.x.y;`,

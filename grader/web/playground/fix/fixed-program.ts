@@ -91,7 +91,12 @@ export class FixedProgram {
     return missed.length > 0 ? { kind: 'stalls', replay, missed } : { kind: 'fixed', replay, states, reached };
   }
 
-  private failure(moves: string[], { text, at }: NodeError): Extract<Verdict, { kind: 'error' }> {
+  private failure(moves: string[], { kind, at, ...error }: NodeError): Extract<Verdict, { kind: 'error' }> {
+    // The simulator's advice is about the average cost of a handler in a long run.
+    const text =
+      kind === 'overrun'
+        ? 'A handler took too many steps, so it was stopped. Look for an endless loop or recursion.'
+        : error.text;
     const isOwn = at !== undefined && isInRange(this.lines, at);
     return { kind: 'error', moves, text, ...(isOwn && { line: at.line - this.lines.from + 1 }) };
   }

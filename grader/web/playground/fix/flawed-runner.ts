@@ -27,7 +27,7 @@ export function flawedRunner(built: BuiltProgram, watched: LineRange, { roles }:
     };
     let engineNote: string | undefined;
     const program: LiveProgram = {
-      engineNote: (text) => (engineNote = text),
+      engineNote: (text) => (engineNote = text.replace(/^\w*Error: /, '')),
       start: listening(load(code, built.stateless)),
       ...(built.stateless && { fresh: listening(load(code)) }),
       where: whereIn(built),
