@@ -94,7 +94,8 @@ class Player {
     const isFirst = this.position === undefined;
     this.position = position;
     if (isFirst) return;
-    this.notice = '';
+    // The warning about storage stays until it is dismissed, and does not come back.
+    if (!this.hasWarnedOfStorage) this.notice = '';
     if (!this.progress.save(position.moves, isWon(position)) && !this.hasWarnedOfStorage) {
       this.notice = 'Your browser does not let this page save your moves, so a reload will lose them.';
       this.hasWarnedOfStorage = true;
