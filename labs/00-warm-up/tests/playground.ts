@@ -124,7 +124,7 @@ export const playground: Playground = {
         { move: 'deliver s c1 answer', text: 'Now two answers are on their way. Deliver the one with ticket 1.' },
         {
           move: 'deliver s c1 answer 2',
-          text: 'Deliver ticket 2 to win. For a shorter win, skip the timeout, and press “Again” at s.',
+          text: 'Deliver ticket 2 to win. (“Again” would deliver an old message twice.)',
         },
       ],
       variant: 'a-new-ticket-is-news',
