@@ -51,8 +51,10 @@ function ownPage(site: Site, challenge: ListedChallenge, all: readonly ListedCha
   const list = link('list', hrefOf(page, CHALLENGE_LIST), LIST_TITLE);
   const anchor = topic.anchor === undefined ? '' : `#${topic.anchor}`;
   const turns = [link('reading', hrefOf(page, topic.page) + anchor, `Read “${topic.title}”`)];
-  if (next !== undefined)
-    turns.push(link('next', hrefOf(page, challengePath(next.id)), `Next: ${escaped(next.title)}`));
+  if (next !== undefined) {
+    const href = hrefOf(page, challengePath(next.id));
+    turns.push(`<a id="next" href="${href}" rel="next">Next: ${escaped(next.title)}</a>`);
+  }
   if (origin.folder === undefined) {
     const main = `<p class="forms">${list} · ${place}</p><h1>${title}</h1>
 ${statementOf(challenge)}${playCommand(challenge, wordsIn.en)}<p class="turns">${turns.join('')}</p>`;

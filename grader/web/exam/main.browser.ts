@@ -18,7 +18,7 @@ const CAUSE_LENGTH_MAX = 1000;
 
 const data = pageData<ExamData>();
 const work = new SavedWork(data.heading.code);
-const elementById = (id: string) => document.getElementById(id) as HTMLElement; // `examPage` or `flawSection` has made it
+const elementById = (id: string) => document.getElementById(id) as HTMLElement; // the page has it by then
 
 render(data.challenges.map(flawSection), elementById('flaws'));
 const views = data.challenges.map(startChallenge);

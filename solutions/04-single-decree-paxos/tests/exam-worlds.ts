@@ -38,7 +38,6 @@ const getsPromises = (proposer: NodeId, acceptors: readonly NodeId[]): string[] 
 
 const rivals = {
   protocol,
-  stage: { timer: () => 'Time out' },
   nodes: agents({ proposers: 2 }),
   network: 'set',
   stage: { timer: () => 'Time out' },

@@ -224,6 +224,7 @@ export class ChallengeView implements Controller {
     if (state === undefined)
       return html`<p class="loading" role="status">${this.refusal || 'Loading the challenge …'}</p>`;
     const ending = state.shown === state.last ? state.ending : undefined;
+    const scene = { ...sceneOf(state.shown, this.controlsOf(state), ending), motion: this.motion };
     const bar = this.options.bar?.();
     const parts = this.options.panel?.(state) ?? {};
     const openHelp = () => this.root.querySelector<HTMLDialogElement>('dialog.help')?.showModal();
@@ -248,9 +249,7 @@ export class ChallengeView implements Controller {
       ${sheetStrip(this, state, parts)} ${sidePanel(this, state, parts, sheetLinks)} ${hintCard(this)}
       <div class="narration" role="status">${lastMove(this, state)}${ending ? banner(ending) : nothing}</div>
       <div class="advice-line" aria-live="polite">${advice(this, state)}</div>
-      <div class="arena">
-        ${stage({ ...sceneOf(state.shown, this.controlsOf(state), ending), motion: this.motion }, { showsAllFields: true })}
-      </div>
+      <div class="arena">${stage(scene, { showsAllFields: true })}</div>
       ${timeline(this, state)}
       <dialog class="help" aria-label="How to play">
         ${help(state.shown)}<form method="dialog"><button class="pill primary">Close</button></form>
