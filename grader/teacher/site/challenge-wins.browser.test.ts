@@ -1,22 +1,15 @@
 /** Every challenge of the course, won on a laptop and on a phone. */
-import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, expect, test } from 'vitest';
 import { accessibilityViolations } from '#dev/axe';
 import { launchChromium } from '#dev/chromium';
-import { loadManifest } from '../../grading/loader/load-manifest.ts';
-import { playgroundEntry } from '../../grading/loader/load-playground.ts';
-import { courseRoot } from '../../grading/loader/root.ts';
 import { makeTempFolder } from '../../grading/sandbox/process/temp-folder.ts';
 import { challengeFile } from '../../web/playground/challenge/page.ts';
 import { play, settled, shortestWin } from '../../web/playground/challenge/play.fixture.ts';
-import { PlaygroundLab } from '../../web/playground/lab.ts';
-import { loadLab, playableChallenges } from '../../web/playground/load-lab.ts';
-import type { PlayableChallenges } from '../../web/playground/page-data.ts';
 import { labelProblems } from '../../web/stage/labels.fixture.ts';
-import { buildChallenges, challengesEntry, loadChallenges } from './chapter-challenges.ts';
-import { definitionsOf } from './figures/challenge.ts';
+import { challengeOrigins } from './every-challenge.fixture.ts';
 
 const folder = makeTempFolder();
 const browser = await launchChromium();
@@ -34,23 +27,8 @@ afterAll(async () => {
 /** Two nodes and the tutorial; a tear; five nodes and logs. The others have nothing that these lack. */
 const CHECKED_BY_AXE = ['report-twice', 'block', 'split-while-growing'];
 
-const foldersWith = (parent: string, entry: (name: string) => string) =>
-  readdirSync(join(courseRoot, parent)).filter((name) => existsSync(join(courseRoot, entry(name))));
-
-test.for(foldersWith('labs', playgroundEntry))(
-  'the challenges of lab %s stay legible until they are won',
-  async (id) => {
-    const lab = await loadLab(loadManifest(id));
-    await winAll(lab.playground, await playableChallenges(lab));
-  },
-);
-
-test.for(foldersWith('lectures', challengesEntry))('so do those of chapter %s', async (chapter) => {
-  const playground = new PlaygroundLab(definitionsOf(chapter, await loadChallenges(courseRoot, chapter)));
-  await winAll(playground, await buildChallenges(courseRoot, chapter));
-});
-
-async function winAll(playground: PlaygroundLab, { menu, workerCode, graphs }: PlayableChallenges): Promise<void> {
+test.for(challengeOrigins)('the challenges of $name stay legible until they are won', async ({ load }) => {
+  const { playground, menu, workerCode, graphs } = await load();
   const problems: string[] = [];
   for (const text of menu.challenges) {
     const { id } = text;
@@ -79,4 +57,4 @@ async function winAll(playground: PlaygroundLab, { menu, workerCode, graphs }: P
     }
   }
   expect(problems).toEqual([]);
-}
+});
