@@ -37,7 +37,7 @@ test('the list has the tutorial first, then goes by difficulty and `contents`, a
   expect(list).toMatch(/Bugs that shipped.*A &\S+; B.*Its own flaw\..*\n.*hard\.html/);
   for (const [place, id] of ids.entries()) {
     const page = String(await build.file(`challenges/${id}.html`));
-    expect(/([\w-]+)\.html" rel="next"/.exec(page)?.[1]).toBe(ids[place + 1]);
+    expect(/id="next" href="([\w-]+)\.html"/.exec(page)?.[1]).toBe(ids[place + 1]);
   }
   const search = await build.file('assets/search.js');
   expect(search).toContain('"id":"challenges/hard.html"');
