@@ -108,7 +108,7 @@ describe.for(Object.entries(browsers))('%s', ([, start]) => {
         await page.keyboard.up('Control');
         await page.keyboard.type(reference);
         await press('.panel-actions .primary');
-        await find('.marked.is-mended');
+        await find('.marked.is-fixed');
       }
       expect(errors).toEqual([]);
     });

@@ -285,7 +285,8 @@ export class RunView {
       this.act(reading, () => this.go(reading, diagram?.rowAt(clientY) ?? 0));
     this.boundary.draw(html`${this.filterBar(reading)}
       <div class="scroller" tabindex="0" role="group" aria-label="Diagram. The arrow keys choose an event."
-        ?hidden=${this.showsStage(reading)} @keydown=${onKey} @scroll=${() => this.attempt(() => reading.diagram?.draw())}>
+        ?hidden=${this.showsStage(reading)} @keydown=${onKey}
+        @scroll=${() => this.attempt(() => reading.diagram?.draw())}>
         <svg class="space-time names" aria-hidden="true"></svg>
         <svg class="space-time rows" role="img" aria-label="Space-time diagram of ${events.length} events"
           @click=${onClick}></svg>

@@ -12,7 +12,7 @@ export interface Editing {
 
 export interface Listing {
   readonly excerpt: Excerpt;
-  readonly mark: 'flawed' | 'mended';
+  readonly mark: 'flawed' | 'fixed';
   /** It stands below the marked lines. */
   readonly note: TemplateResult;
   readonly editing?: Editing | undefined;

@@ -65,7 +65,7 @@ export class FixPanel {
     const isFixed = this.attempt?.outcome.kind === 'fixed' && this.attempt.lines === this.draft;
     return {
       header: this.header(state, isFixed),
-      body: html`${this.code(state, isFixed ? 'mended' : 'editable')}${this.explanation(isFixed)}`,
+      body: html`${this.code(state, isFixed ? 'fixed' : 'editable')}${this.explanation(isFixed)}`,
       actions: isFixed ? html`${this.options.onward()}` : this.actions(),
       summary: this.words(state, isFixed)?.title ?? 'Now fix the flaw',
     };
@@ -90,7 +90,7 @@ export class FixPanel {
       <div class="outcome" role="status"><h2>${title}</h2><p>${withCode(text)}</p></div>`;
   }
 
-  private code({ shown, replay }: ScreenState, mode: 'plain' | 'editable' | 'mended') {
+  private code({ shown, replay }: ScreenState, mode: 'plain' | 'editable' | 'fixed') {
     const { excerpt, runsOn } = this.options.repair;
     const original = firstDraft(excerpt);
     const lines = mode === 'plain' ? original : this.draft;
@@ -106,8 +106,9 @@ export class FixPanel {
       onFocus: () => void this.loadFixer().catch(() => {}), // a check will try again, and report it
       onSubmit: () => void this.check(),
     };
-    const mark = mode === 'mended' ? 'mended' : 'flawed';
-    return html`<h3 class="excerpt-title">${lines === original ? 'The flawed code' : 'Your code'} <span>on ${runsOn}</span></h3>
+    const mark = mode === 'fixed' ? 'fixed' : 'flawed';
+    const title = lines === original ? 'The flawed code' : 'Your code';
+    return html`<h3 class="excerpt-title">${title} <span>on ${runsOn}</span></h3>
       ${listing({ excerpt, mark, note, editing: mode === 'plain' ? undefined : editing })}`;
   }
 

@@ -23,7 +23,8 @@ export function sidePanel(player: Player, frame: Frame) {
     fields: () => node && fields(player, node),
     explanation: () =>
       violation &&
-      html`<div class="inspector" tabindex="0" role="group" aria-label="Explanation">${explanation(player, violation)}</div>`,
+      html`<div class="inspector" tabindex="0" role="group" aria-label="Explanation"
+        >${explanation(player, violation)}</div>`,
   };
   return html`<div class=${classMap({ 'play-side': true, open: isPanelOpen })}>
     <div class="heading">
