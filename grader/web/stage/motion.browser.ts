@@ -65,7 +65,9 @@ export function animate(drawing: Element, around: Surroundings, before: Snapshot
     const origin = isNew ? centreOfNode(motion === 'forward' ? envelope.from : envelope.to) : undefined;
     const timing = { duration: SLIDE_MS, delay, easing, fill: 'backwards' } as const;
     after.papers.get(key)?.animate([inside(origin, rect), { opacity: 1, offset: 0.4 }, {}], timing);
-    drawing.querySelector(`[data-wire="${CSS.escape(key)}"]`)?.animate({ opacity: [0, 1] }, timing);
+    // Its wires would hang in the air until it is in its place.
+    const wire = drawing.querySelector(`[data-wire="${CSS.escape(key)}"]`);
+    wire?.animate({ opacity: [0, 1] }, { ...timing, duration: FLASH_MS, delay: delay + SLIDE_MS - FLASH_MS / 2 });
   }
 
   for (const node of motion === undefined ? [] : nodes) {
