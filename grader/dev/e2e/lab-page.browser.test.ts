@@ -174,6 +174,7 @@ test('a student finishes lab 00, reloading midway, and `class` gives the zip the
   });
   expect(await grade(page)).toContain('No test failed. 100 of 100 points, and 20 of 20 bonus points');
   expect(await ticks(page)).toHaveLength(6);
+  await page.locator('.playground').getByRole('button', { name: 'Take over', exact: true }).waitFor();
 
   const zip = await downloadFromMenu(page, 'Download a zip');
   const folder = makeTempFolder();

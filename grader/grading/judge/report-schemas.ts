@@ -229,8 +229,11 @@ export const Counterexample = Type.Object(
     pictures: Type.Optional(Type.Array(PictureAfter)),
     /** The node of the first fact, as it was after that event. Absent if the last picture still shows the same. */
     earlier: Type.Optional(PictureAfter),
-    /** For the stage of the HTML report. Its form may change in any version. */
-    stage: Type.Optional(Type.Unsafe<StagedRun>(Type.Object({}))),
+    stage: Type.Optional(
+      Type.Unsafe<StagedRun>(
+        Type.Object({}, { description: 'For the stage of the HTML report. Its form may change.' }),
+      ),
+    ),
     call: Type.Optional(Call),
     /** A sentence that names the test's unusual values, if the failure goes away with ordinary ones. */
     diagnosis: Type.Optional(Type.String()),
