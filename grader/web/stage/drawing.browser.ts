@@ -10,7 +10,7 @@ import { centreOf } from './geometry.ts';
 import { icon } from './icons.browser.ts';
 import type { Placement } from './placement.browser.ts';
 import type { Scene, SceneMessage, SceneNode } from './scene.ts';
-import { cutWords } from './tear.ts';
+import { cutWords, isCut } from './tear.ts';
 import { wires } from './wires.browser.ts';
 import { conditionOf, stateWords } from './words.ts';
 
@@ -133,6 +133,7 @@ function placedEnvelope(stage: Controller, message: SceneMessage) {
     route: isColumn ? `from ${from}` : undefined,
     classes: {
       'is-unplaced': rect === undefined,
+      'is-cut': isCut(stage.scene.cuts, from, message.to),
       'is-blamed': stage.scene.blame?.messages.includes(message) === true,
       // Its raw fields appear on the side where there is room.
       'is-right': x > width / 2,

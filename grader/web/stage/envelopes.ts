@@ -218,5 +218,7 @@ function costOfCrossings(placed: Placed, around: Surroundings, others: readonly 
   const { tear } = around;
   const isTorn = crosses(tear, grown(rect, TEAR_GAP));
   const isBeyond = wires.some((wire) => tear.some((piece) => crossing(wire, piece) !== undefined));
+  // On the wrong side of the tear, a message would seem to have got through.
+  if (envelope.isCut && (isTorn || isBeyond)) return Number.POSITIVE_INFINITY;
   return isTorn || isBeyond ? cost + COST.onTear : cost;
 }
