@@ -7,6 +7,9 @@ const holds = (replica: string, set: string): FactTest => ({
   status: ({ node, after }) => node === replica && (after as { value: string }).value === set, // see `sets.ts`
 });
 
+const add = (at: number) => ({ at, node: 'a', request: { type: 'add', value: 'x' } });
+const remove = (at: number) => ({ at, node: 'b', request: { type: 'remove', value: 'x' } });
+
 export const challenges: ChapterChallenge[] = [
   {
     id: 'fifo-is-not-enough',
@@ -34,16 +37,19 @@ export const challenges: ChapterChallenge[] = [
       runsOn: 'every replica',
       question: 'c added a tag that it had already been told to remove. When should a replica ignore an addition?',
       reference: 'if (!this.removed.has(tag))\n  super.add(value, tag);',
-      stillWorks: [{ what: 'x can appear at c, and be removed again', facts: [holds('c', '{x}'), holds('c', '{}')] }],
+      stillWorks: [
+        {
+          what: 'x can appear at c, be removed, and be added again',
+          requests: [add(1), remove(2), add(3)],
+          facts: [holds('c', '{x}'), holds('c', '{}'), holds('c', '{x}')],
+        },
+      ],
     },
     roles: { replica: 'Replica' },
     nodes: ['a', 'b', 'c'].map((id) => ({ id, role: 'replica' })),
     network: 'fifo',
     stage,
-    requests: [
-      { at: 1, node: 'a', request: { type: 'add', value: 'x' } },
-      { at: 2, node: 'b', request: { type: 'remove', value: 'x' } },
-    ],
+    requests: [add(1), remove(2)],
     goal: strongConvergence,
   },
 ];

@@ -10,7 +10,7 @@ export type FactTest<T extends ProtocolTypes = JsonTypes> = {
 
 /** Some run within the challenge's limits must have these facts, in this order. Those of the opening count. */
 export interface Milestone<T extends ProtocolTypes = JsonTypes> {
-  /** A clause that says what is possible: "a server that has restarted can still vote". */
+  /** A clause with "can", because one run proves no more: "a server that has restarted can still vote". */
   readonly what: string;
   readonly facts: readonly FactTest<T>[];
   /** A fact that must not happen before the last of them, such as a message from a node that may have failed. */

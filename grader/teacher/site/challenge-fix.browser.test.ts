@@ -66,7 +66,7 @@ test('on the site, a fix is compiled, attacked again, saved, and leads on', asyn
   await submit('while (true) {}');
   await heading(page, 'Your code fails');
   await submit("this.report('succeeded');");
-  await heading(page, 'Safe, but it no longer works');
+  await heading(page, 'Safe, but it does not work');
   expect(await accessibilityViolations(page)).toEqual([]);
 
   await page.getByLabel('Your code').fill("this.report('unknown');");

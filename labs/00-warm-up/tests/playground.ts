@@ -70,8 +70,13 @@ const reports = (id: string, ticket: number) => ({
   output: ({ value }: { value: Answered }) => value.id === id && value.ticket === ticket,
 });
 
+const answers = (id: string, ticket: number) => ({
+  send: ({ message }: { message: Message }) =>
+    message.type === 'answer' && message.id === id && message.ticket === ticket,
+});
+
 const bothAnswered = milestone({
-  what: 'the client reports an answer to each of two questions',
+  what: 'the client can report answers to two different questions',
   requests: twoQuestions,
   facts: [reports('q1', 1), reports('q2', 2)],
 });
@@ -164,14 +169,15 @@ export const playground: Playground = {
         question: 'The server saved its counter, but not which question had which ticket. What else must it save?',
         reference: 'this.save({ count, tickets });',
         stillWorks: [
-          bothAnswered,
           milestone({
-            what: 'a restarted server knows how many tickets it has issued',
-            facts: [{ status: ({ before, after }) => before === null && after?.tickets === 1 }],
+            what: 'a restarted server can repeat its answers to two different questions',
+            requests: twoQuestions,
+            facts: [answers('q1', 1), answers('q2', 2), { crash: () => true }, answers('q1', 1), answers('q2', 2)],
           }),
           milestone({
-            what: 'after a crash, a repeated ask gets its old ticket',
-            facts: [{ send: ({ node }) => node === 's' }, { crash: () => true }, { send: ({ node }) => node === 's' }],
+            what: 'a new question can get the next ticket after a crash',
+            requests: twoQuestions,
+            facts: [answers('q1', 1), { crash: () => true }, { request: () => true }, answers('q2', 2)],
           }),
         ],
       },

@@ -130,7 +130,7 @@ const driftingClocks: PlaygroundWorld = {
 };
 
 const earlyAnswerPassedOn = typed<clocks.VectorTypes>().milestone({
-  what: 'an answer that arrives before its question is still passed on',
+  what: 'an answer that arrives before its question can still be passed on',
   facts: [
     { deliver: ({ node }) => node === 'p2' },
     { request: ({ node }) => node === 'p2' },

@@ -166,17 +166,17 @@ const giveUp: Challenge = {
       'A participant that had voted yes stopped waiting, and decided on its own. What should it do when its timer ' +
       'fires again?',
     reference: 'this.askCoordinator();',
-    stillWorks: [
+    stillWorks: ['p1', 'p2'].map((participant) =>
       milestone({
-        what: 'a participant whose first question goes unanswered can ask again, and commit',
+        what: `${participant} can ask a second time and then commit`,
         facts: [
-          { timer: ({ node }) => node === 'p1' },
-          { timer: ({ node }) => node === 'p1' },
-          { send: ({ node, message }) => node === 'p1' && message.type === 'inquire' },
-          { output: ({ node, value }) => node === 'p1' && value.outcome === 'commit' },
+          { timer: ({ node }) => node === participant },
+          { timer: ({ node }) => node === participant },
+          { send: ({ node, message }) => node === participant && message.type === 'inquire' },
+          { output: ({ node, value }) => node === participant && value.outcome === 'commit' },
         ],
       }),
-    ],
+    ),
   },
   hiddenFields: ['tx', 'work'],
   goal: lab.ac1Agreement,

@@ -96,6 +96,17 @@ const s2VotesFor = (candidate: NodeId): FactTest<raft.RaftTypes> => ({
   send: ({ node, to, message }) => node === 's2' && to === candidate && message.type === 'voteReply' && message.granted,
 });
 
+/** With two of these, a fix cannot just keep all servers but one from leading, or from admitting it. */
+const electedAfterCrash = (candidate: NodeId) =>
+  milestone({
+    what: `a restarted s2 can elect ${candidate}`,
+    facts: [
+      s2Crashes,
+      s2VotesFor(candidate),
+      { status: ({ node, after }) => node === candidate && after?.role === 'leader' },
+    ],
+  });
+
 const challenges: Challenge[] = [
   {
     ...threeServers,
@@ -125,9 +136,8 @@ const challenges: Challenge[] = [
       question: 'A server saved its vote, but did not read it back when it restarted. What should this line say?',
       reference: 'this.votedFor = saved.votedFor;',
       stillWorks: [
-        milestone({ what: 'a leader can be elected', facts: [{ status: ({ after }) => after?.role === 'leader' }] }),
-        milestone({ what: 's2 can vote for s1 after a restart', facts: [s2Crashes, s2VotesFor('s1')] }),
-        milestone({ what: 's2 can vote for s3 after a restart', facts: [s2Crashes, s2VotesFor('s3')] }),
+        electedAfterCrash('s1'),
+        electedAfterCrash('s3'),
         milestone({
           what: 's2 can repeat a vote from before its crash',
           facts: [s2VotesFor('s1'), s2Crashes, s2VotesFor('s1')],

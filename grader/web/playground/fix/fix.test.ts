@@ -148,6 +148,13 @@ describe('a fix', () => {
     expect(await judge(lines)).toMatchObject(verdict);
   });
 
+  test('that fails only with the requests of a milestone is not said to miss it', async () => {
+    const requests = [{ at: 0, node: 'c', request: { type: 'z' } }];
+    const lab = await labWith({}, [{ ...afterCrash, requests }]);
+    const lines = `${reference} } output(type) { if (type === 'z') throw new Error('no z'); super.output(type);`;
+    expect(await lab.judge(lines)).toMatchObject({ kind: 'unfinished', because: expect.stringContaining('no z') });
+  });
+
   test('may leave a move of the attack impossible', async () => {
     const flawed = withText(
       text

@@ -86,6 +86,9 @@ export class FixedProgram {
       const found = this.search({ ...challenge, requests, goal: propertyOfMilestone(milestone) }, onWork);
       if (found.reached.size > 0) reached.push(milestone.what);
       else if (found.end.kind === 'not-established') return { kind: 'unfinished', replay, because: found.end.because };
+      // An error ends the search, so the milestone may still be within reach.
+      else if (found.end.kind === 'threw')
+        return { kind: 'unfinished', replay, because: `With other requests, ${found.end.nodeError.text}.` };
       else missed.push(milestone.what);
     }
     return missed.length > 0 ? { kind: 'stalls', replay, missed } : { kind: 'fixed', replay, states, reached };

@@ -51,8 +51,8 @@ export function describeOutcome(outcome: Outcome, limits: string, linesBefore: n
       };
     case 'stalls':
       return {
-        title: 'Safe, but it no longer works',
-        text: `No attack wins, but a fix must not stop the protocol. It is no longer true that ${outcome.missed[0]}.`,
+        title: 'Safe, but it does not work',
+        text: `No attack wins, but a fix must also work. With your code, it is not true that ${outcome.missed[0]}.`,
       };
     case 'unfinished': {
       const start = outcome.replay === undefined ? 'The model checker' : 'Your attack fails, but the model checker';
@@ -66,7 +66,7 @@ export function describeOutcome(outcome: Outcome, limits: string, linesBefore: n
         title: 'Your fix holds',
         text:
           `The model checker tried every attack within this challenge’s limits (${limits}). None of the ` +
-          `${outcome.states.toLocaleString('en-GB')} states violates the rule.`,
+          `${outcome.states.toLocaleString('en-GB')} states violates the rule. Larger cases were not checked.`,
       };
     case 'hung':
       return {
