@@ -27,6 +27,7 @@ export const challenges: ChapterChallenge[] = [
     fix:
       'A handover must stop the old sequencer from getting anything more delivered, and settle what it has already ' +
       'ordered. That takes consensus, such as Paxos or Raft.',
+    whyNoRepair: 'The flaw is in the design: a safe handover needs a protocol of its own.',
     roles: { process: Sequenced },
     stage: sequencerStage,
     nodes: ['p1', 'p2', 'p3'].map((id) => ({ id, role: 'process' })),
@@ -59,6 +60,7 @@ export const challenges: ChapterChallenge[] = [
       'p2’s payment overtook its marker, so the 20 was counted twice: in p2’s balance, and as money on its way. A ' +
       'marker separates earlier messages from later ones only if none can change places with it.',
     fix: 'Use links that keep messages in order, as TCP does. The algorithm assumes them.',
+    whyNoRepair: 'The program is correct, but you gave it a network that it was not designed for.',
     roles: { branch: Branch },
     stage: bankStage,
     nodes: ['p1', 'p2'].map((id) => ({ id, role: 'branch' })),

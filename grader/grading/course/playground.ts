@@ -115,6 +115,8 @@ export interface ChallengeText {
   readonly moral: string;
   /** … and what prevents it. */
   readonly fix: string;
+  /** Without a `repair`: why the player is not asked to fix a line. "The program is correct, but it assumes …" */
+  readonly whyNoRepair?: string;
   /** From easy to hard. */
   readonly difficulty: 1 | 2 | 3 | 4 | 5;
   /** A real system in which this bug has been seen. */

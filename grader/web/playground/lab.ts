@@ -217,9 +217,10 @@ function suitsFaults({
 /** Leaves out the challenge's world, which is not JSON data. */
 function menuItemOf(challenge: Challenge): Menu['challenges'][number] {
   const { id, title, objective, task, hints, moral, fix, difficulty, shipped, tutorial, variant } = challenge;
-  const { headline } = challenge;
+  const { headline, whyNoRepair } = challenge;
   const optional = {
     ...(headline && { headline }),
+    ...(whyNoRepair && { whyNoRepair }),
     ...(shipped && { shipped }),
     ...(tutorial && { tutorial }),
     ...(variant && { variant }),

@@ -166,6 +166,8 @@ export const playground: Playground = {
         'A process took a later timestamp as proof that no older request was still on its way. That is true only if ' +
         'each link delivers its messages in order.',
       fix: 'Number the messages on each link, and let the receiver handle them in that order, as TCP does.',
+      whyNoRepair: 'The program follows Lamport’s algorithm, which assumes that links keep messages in order.',
+      step: 'B4',
       protocol: clocks.mutexProtocol,
       goal: clocks.gc1OneHolder,
       nodes,

@@ -101,6 +101,8 @@ const block: Challenge = {
   fix:
     'Systems such as Spanner replicate the coordinator with a consensus algorithm, so that another machine can take ' +
     'over with its records.',
+  whyNoRepair: 'The program is correct. A participant that stopped waiting could decide the wrong way.',
+  step: 'C2',
   crashes: { most: 1, among: ['c'] },
   hiddenFields: ['tx', 'work'],
   goal: property<Blocked>({

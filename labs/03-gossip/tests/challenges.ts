@@ -64,6 +64,8 @@ export const killARumour: Challenge = {
   fix:
     'Back rumours up with anti-entropy: now and then, each site compares its whole ' +
     'database with a random partner’s.',
+  whyNoRepair: 'The sites are correct. Rumours are cheap because they die out, and some die too early.',
+  step: 'C5',
   protocol: lab.partC.protocol,
   nodes: lab.sites(threeSites, lab.table1(1, { cycles: 'timer', exchange: 'push-pull' })),
   network: 'set',

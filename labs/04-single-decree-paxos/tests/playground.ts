@@ -196,6 +196,8 @@ const challenges: Challenge[] = [
     fix:
       'Proposers wait for a random time before they try again, or elect a leader, so that one of them is left alone ' +
       'long enough.',
+    whyNoRepair: 'The program is correct. Paxos promises progress only while one proposer is left alone.',
+    step: 'D1',
     nodes: agents({ proposers: 2, acceptors: 2 }),
     prunes: [attemptsUpTo({ p1: 2, p2: 1 }), noAcceptance],
     goal: noDuel,

@@ -173,6 +173,8 @@ const challenges: Challenge[] = [
     fix:
       'A leader never acts on its belief alone. It needs replies from a majority to commit a write, and checks with ' +
       'a majority before it answers a read.',
+    whyNoRepair: 'The servers are correct. A leader cannot know of an election before the news reaches it.',
+    step: 'A2',
     prunes: [electionsUpTo(2)],
     goal: oneLeaderAtATime,
   },

@@ -75,6 +75,8 @@ export const confirmedAndLost: Challenge = {
   fix:
     'Redis Sentinel prefers the replica that has received the most, which makes such a loss less likely. Ruling it ' +
     'out takes an election like Raft’s, in which a and b would have refused to vote for c.',
+  whyNoRepair: 'The servers are correct. Redis accepts this risk by design, and obeys its operator.',
+  step: 'A3',
   protocol: redis.partA.protocol,
   goal: confirmedKept,
   nodes: operated,

@@ -56,10 +56,11 @@ function victory({ moral }: ShownText, position: Position): TemplateResult {
     ${moral === undefined ? nothing : html`<p>${withCode(moral)}</p>`}`;
 }
 
-export function remedy({ fix, shipped }: ShownText) {
+export function remedy({ fix, whyNoRepair, shipped }: ShownText) {
   const section = (title: string, text: string | undefined) =>
     text === undefined ? nothing : html`<h3>${title}</h3><p>${withCode(text)}</p>`;
-  return html`${section('What fixes it', fix)}
+  return html`${section('Why there is no line to fix', whyNoRepair)}
+    ${section(whyNoRepair === undefined ? 'What fixes it' : 'What to do instead', fix)}
     ${section('In a real system', shipped && `${shipped.system} ${shipped.version} shipped this bug.`)}`;
 }
 
