@@ -3,13 +3,13 @@ import { ChallengeProgress, type ChallengeRecord, countOfMoves } from '../../web
 
 type Standing = 'new' | 'begun' | 'won' | 'fixed';
 
-function standingOf({ moves, best, isFixed }: ChallengeRecord): Standing {
-  if (best !== undefined) return isFixed ? 'fixed' : 'won';
+function standingOf({ moves, hasWon, isFixed }: ChallengeRecord): Standing {
+  if (hasWon) return isFixed ? 'fixed' : 'won';
   return moves.length > 0 ? 'begun' : 'new';
 }
 
-function resultOf({ moves, best, isFixed }: ChallengeRecord): string {
-  if (best !== undefined) return `Won in ${countOfMoves(best)}${isFixed ? ', and fixed' : ''}`;
+function resultOf({ moves, best, hasWon, isFixed }: ChallengeRecord): string {
+  if (hasWon) return `Won in ${best === undefined ? 'an earlier version' : countOfMoves(best)}${isFixed ? ', and fixed' : ''}`;
   return moves.length > 0 ? `${countOfMoves(moves)} made` : '';
 }
 

@@ -70,7 +70,7 @@ class Player {
   async start(): Promise<void> {
     const { progress, positionAfter } = this;
     const saved = progress.read();
-    if (saved.best !== undefined && !isWon(await positionAfter(saved.best))) progress.forgetWin();
+    if (saved.best !== undefined && !isWon(await positionAfter(saved.best))) progress.forgetBest();
     const { moves } = await positionAfter(saved.moves);
     if (moves.length < saved.moves.length)
       this.notice = 'This challenge has changed since you played it, so some of your moves have been undone.';

@@ -5,6 +5,8 @@ export interface ChallengeRecord {
   readonly moves: readonly string[];
   /** The shortest win so far. Its moves are kept so that it can be checked after the challenge has changed. */
   readonly best: readonly string[] | undefined;
+  /** Whether there has been a win, even one whose moves no longer win because the challenge has changed. */
+  readonly hasWon: boolean;
   /** Whether a fix of its flawed lines has passed all checks. */
   readonly isFixed: boolean;
   /** What the player has written in place of those lines. */
@@ -34,11 +36,12 @@ export class ChallengeProgress {
   /** A record that is missing or unreadable counts as empty. */
   read(): ChallengeRecord {
     try {
-      const { moves, best, isFixed, draft } = JSON.parse(this.storage().getItem(this.key) ?? '{}');
+      const { moves, best, hasWon, isFixed, draft } = JSON.parse(this.storage().getItem(this.key) ?? '{}');
+      const win = { best: movesIn(best), hasWon: hasWon === true || movesIn(best) !== undefined };
       const fix = { isFixed: isFixed === true, ...(typeof draft === 'string' && { draft }) };
-      return { moves: movesIn(moves) ?? [], best: movesIn(best), ...fix };
+      return { moves: movesIn(moves) ?? [], ...win, ...fix };
     } catch {
-      return { moves: [], best: undefined, isFixed: false };
+      return { moves: [], best: undefined, hasWon: false, isFixed: false };
     }
   }
 
@@ -57,7 +60,8 @@ export class ChallengeProgress {
     this.write({ ...this.read(), isFixed: true });
   }
 
-  forgetWin(): void {
+  /** The win still counts, but the next one is the best, however long it is. */
+  forgetBest(): void {
     this.write({ ...this.read(), best: undefined });
   }
 
