@@ -1,4 +1,7 @@
-/** A challenge's public program is published with its fix, so it must earn nothing as a hand-in. */
+/**
+ * A challenge's program is published with its fix, so it must earn nothing if it is handed in unchanged. This says
+ * nothing about a copy that a student has adapted: see `docs/known-limits.md`.
+ */
 import type { Manifest } from '../../grading/course/manifest.ts';
 import type { ProgramSource } from '../../grading/loader/read-program.ts';
 import { shippedSkeleton } from '../../grading/loader/skeletons.ts';
@@ -17,7 +20,7 @@ function asHandIn(manifest: Manifest, label: string, flawed: FlawedProgram, repl
 }
 
 /** Only `check --full` runs the long tests too, because they are slow. */
-export async function checkUseless(check: LabCheck, id: string, flawed: FlawedProgram, fix: string): Promise<void> {
+export async function checkHandIn(check: LabCheck, id: string, flawed: FlawedProgram, fix: string): Promise<void> {
   const { manifest, isFull, grade, say } = check;
   const programs = [
     asHandIn(manifest, `challenge ${id}`, flawed),
@@ -26,11 +29,11 @@ export async function checkUseless(check: LabCheck, id: string, flawed: FlawedPr
   for (const program of programs) {
     const report = await grade(program, { quick: true, ...(!isFull && { longTests: [] }) });
     if (typeof report === 'string') say(false, `${program.label} cannot be graded as a hand-in: ${report}`);
-    else if (report.points + report.bonus === 0) say(true, `${program.label}: as a hand-in, it earns nothing`);
+    else if (report.points + report.bonus === 0) say(true, `${program.label}: handed in unchanged, it earns nothing`);
     else
       say(
         false,
-        `${program.label}: as a hand-in, it earns ${report.points + report.bonus} points. ` +
+        `${program.label}: handed in unchanged, it earns ${report.points + report.bonus} points. ` +
           'Cut it down, and let it depend on an option that only its challenge gives it.',
       );
   }

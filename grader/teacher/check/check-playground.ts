@@ -7,7 +7,7 @@ import { panelsFile } from '../../web/page/panels-file.ts';
 import { checkRepair } from '../../web/playground/fix/check-repair.ts';
 import { buildFor, flawedProgram, loadLab, searchChallenge } from '../../web/playground/load-lab.ts';
 import { playAtRandom } from '../../web/playground/players.ts';
-import { checkUseless } from './check-flawed.ts';
+import { checkHandIn } from './check-flawed.ts';
 import { loadStage, StageCheck } from './check-stage.ts';
 import type { LabCheck } from './lab-check.ts';
 
@@ -60,7 +60,7 @@ export async function checkPlayground(
       if (flawed === undefined) continue;
       const states = await checkRepair(lab.playground, id, flawed, searched);
       say(true, `challenge ${id}: its reference fix holds in all ${states} states`);
-      await checkUseless(check, id, flawed, lab.playground.challenge(id).repair?.reference ?? '');
+      await checkHandIn(check, id, flawed, lab.playground.challenge(id).repair?.reference ?? '');
     } catch (error) {
       say(false, errorMessage(error));
     }

@@ -1,5 +1,5 @@
 /**
- * The program of the challenge `answer-first`. It is no solution to part C: it knows only three processes and only
+ * The program of the challenge `answer-first`. It does not solve part C: it knows only three processes and only
  * broadcasts, its clock counts nothing but deliveries, and it can hold back just one message. It gets its first counts
  * from an option that only the challenge gives it.
  */

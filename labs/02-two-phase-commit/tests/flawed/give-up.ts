@@ -1,5 +1,5 @@
 /**
- * The program of the challenge `give-up`. It is no solution to part B: it knows only the transaction t1, whose `work`
+ * The program of the challenge `give-up`. It does not solve part B: it knows only the transaction t1, whose `work`
  * the challenge tells every node in advance. A participant always votes yes, nothing is acknowledged or sent again, and
  * nobody recovers from a crash.
  */

@@ -1,5 +1,5 @@
 /**
- * The program of the challenge `two-values`. It is no solution to the lab: there are no learners, and each of the two
+ * The program of the challenge `two-values`. It does not solve the lab: there are no learners, and each of the two
  * proposers makes one attempt, with a number that the challenge gives it and that everybody knows. It needs every
  * acceptor that it asks, so an acceptor can ignore any proposal that it has not promised.
  */

@@ -1,6 +1,6 @@
 /**
  * Just enough of Raft for the challenge: the first election of three servers. It has no logs, no heartbeats and no
- * second term, and it needs an option that only the challenge gives it. It is no starting point for the lab.
+ * second term, and it needs an option that only the challenge gives it.
  */
 import { Node, type NodeId } from '#contract';
 import type { HardState, Message, Role, Status } from '../../messages.ts';

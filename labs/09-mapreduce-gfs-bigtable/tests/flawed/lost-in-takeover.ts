@@ -1,5 +1,5 @@
 /**
- * The program of the challenge `lost-in-takeover`. It is no solution to part C: a server asks for the lock only once,
+ * The program of the challenge `lost-in-takeover`. It does not solve part C: a server asks for the lock only once,
  * and never keeps it alive. The `tablet` that the challenge names has one cell, which is put at most once, and there
  * are no SSTables.
  */

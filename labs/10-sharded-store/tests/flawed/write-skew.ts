@@ -1,5 +1,5 @@
 /**
- * The program of the challenge `write-skew`. It is no solution to the lab: the challenge gives each group one key, and
+ * The program of the challenge `write-skew`. It does not solve the lab: the challenge gives each group one key, and
  * each transaction is a get at one group and then an append at the other. Nothing is sent again, and no shard moves.
  */
 import { Node, type NodeId } from '#contract';

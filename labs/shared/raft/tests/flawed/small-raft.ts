@@ -1,5 +1,5 @@
 /**
- * Just enough of Raft for the challenges of labs 06 and 07. It is no solution to any lab: only the `candidates` that a
+ * Just enough of Raft for the challenges of labs 06 and 07. It does not solve any lab: only the `candidates` that a
  * challenge names have a timer, there are no heartbeats or retries, followers never learn what is committed, and
  * nothing is applied. There is no consistency check either: each new leader sends its whole log, from index 1.
  */
