@@ -38,7 +38,10 @@ export const challenges: ChapterChallenge[] = [
       reference: "this.report('unknown');",
       stillWorks: [
         { what: 'a payment can succeed', facts: [reports('succeeded')] },
-        { what: 'the user can be told that the outcome is unknown', facts: [{ crash: () => true }, reports('unknown')] },
+        {
+          what: 'the user can be told that the outcome is unknown',
+          facts: [{ crash: () => true }, reports('unknown')],
+        },
       ],
     },
     roles: { client: 'ResendingClient', server: 'Server' },

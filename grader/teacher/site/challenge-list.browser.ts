@@ -9,7 +9,8 @@ function standingOf({ moves, hasWon, isFixed }: ChallengeRecord): Standing {
 }
 
 function resultOf({ moves, best, hasWon, isFixed }: ChallengeRecord): string {
-  if (hasWon) return `Won in ${best === undefined ? 'an earlier version' : countOfMoves(best)}${isFixed ? ', and fixed' : ''}`;
+  if (hasWon)
+    return `Won in ${best === undefined ? 'an earlier version' : countOfMoves(best)}${isFixed ? ', and fixed' : ''}`;
   return moves.length > 0 ? `${countOfMoves(moves)} made` : '';
 }
 

@@ -103,7 +103,11 @@ test('of a game that was saved before the challenge changed, only the possible m
   await page.getByText('This challenge has changed').waitFor();
   expect(await movesShown(page)).toBe('1 move.');
   await open('challenges/index.html');
-  expect(await page.locator('.result').allTextContents(), 'the win stays').toEqual(['Won in an earlier version', '', '']);
+  expect(await page.locator('.result').allTextContents(), 'the win stays').toEqual([
+    'Won in an earlier version',
+    '',
+    '',
+  ]);
 });
 
 test('a challenge can be won and shared without storage or a clipboard', async () => {

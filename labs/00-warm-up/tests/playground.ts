@@ -10,7 +10,7 @@ import {
   Type,
   typed,
 } from '#course';
-import { Answered, Nothing, Request, ServerStatus } from '../messages.ts';
+import { Answered, type Message, Nothing, Request, ServerStatus } from '../messages.ts';
 import * as warmUp from './index.ts';
 
 const { milestone, prune } = typed<warmUp.WarmUpTypes>();
@@ -175,9 +175,8 @@ export const playground: Playground = {
             facts: [answers('q1', 1), answers('q2', 2), { crash: () => true }, answers('q1', 1), answers('q2', 2)],
           }),
           milestone({
-            what: 'a new question can get the next ticket after a crash',
-            requests: twoQuestions,
-            facts: [answers('q1', 1), { crash: () => true }, { request: () => true }, answers('q2', 2)],
+            what: 'a restarted server can tell how many tickets it has issued',
+            facts: [{ status: ({ before, after }) => before === null && after?.tickets === 1 }],
           }),
         ],
       },

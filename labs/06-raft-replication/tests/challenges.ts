@@ -81,6 +81,15 @@ export const readReturnsWrite = milestone({
   ],
 });
 
+export const earlyReadIsAnswered = milestone({
+  what: 'a read that arrives before the write is committed can be answered too',
+  facts: [
+    { request: ({ request }) => request.type === 'read' },
+    { output: ({ value }) => value.type === 'reply' && value.client === put.client },
+    { output: ({ value }) => value.type === 'reply' && value.client === read.client },
+  ],
+});
+
 interface Order {
   readonly isAcknowledged: boolean;
   readonly isReadLater: boolean;

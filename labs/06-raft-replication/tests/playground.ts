@@ -11,7 +11,7 @@ import {
 } from '#course';
 import { elections, firstLeader, withCandidates } from '../../shared/raft/tests/challenges.ts';
 import { abridgedFields, phraseWithRound } from '../../shared/raft/tests/stage.ts';
-import { commits, nothingIsLost, put, read, readReturnsWrite } from './challenges.ts';
+import { commits, earlyReadIsAnswered, nothingIsLost, put, read, readReturnsWrite } from './challenges.ts';
 import * as raft from './index.ts';
 
 // ── Shared with lab 07 ──────────────────────────────────────────────────────────────────────────────────────────────
@@ -199,7 +199,7 @@ const commitByReading: Challenge = {
       'To answer the read, s1 committed its whole log, including a write that nobody else had. Which index can a ' +
       'read use without committing anything?',
     reference: 'const index = this.commitIndex;',
-    stillWorks: [readReturnsWrite],
+    stillWorks: [readReturnsWrite, earlyReadIsAnswered],
   },
   protocol: raft.protocol,
   goal: nothingIsLost,

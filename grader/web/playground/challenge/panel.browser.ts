@@ -60,7 +60,7 @@ export function remedy({ fix, whyNoRepair, shipped }: ShownText) {
   const section = (title: string, text: string | undefined) =>
     text === undefined ? nothing : html`<h3>${title}</h3><p>${withCode(text)}</p>`;
   return html`${section('Why there is no line to fix', whyNoRepair)}
-    ${section(whyNoRepair === undefined ? 'What fixes it' : 'What to do instead', fix)}
+    ${section(whyNoRepair === undefined ? 'What fixes it' : 'What helps', fix)}
     ${section('In a real system', shipped && `${shipped.system} ${shipped.version} shipped this bug.`)}`;
 }
 
