@@ -54,7 +54,7 @@ export const cluster: LiveCluster<Status> = {
   delay: [36, 40],
   msPerSecond: 50,
   startMs: 500,
-  seed: 15, // s1 wins the first election, so the leader is at the top of a phone's screen
+  seed: 15, // s1 wins the first election, so the leader stands in the middle
   stage,
   describe,
 };

@@ -36,7 +36,7 @@ export function stationsOf(notes: readonly Listed<Note>[], lessons: readonly Lis
     id: `lab ${lab}`,
     route,
     needs: [],
-    label: title.replace(/^Lab \d+\W+/, ''), // its marker has the number
+    label: title.replace(/^Lab \d+\s*[·:.–—-]\s*/, ''), // its marker has the number
     page,
     lab,
   });

@@ -135,6 +135,8 @@ function groupsOf(ids: readonly NodeId[], named: readonly (readonly NodeId[])[])
 }
 
 function split(ids: readonly NodeId[], count: number): NodeId[][] {
+  // Like the five on a die, which leaves room for envelopes on both sides of the first node.
+  if (ids.length === 5 && count === 3) return [ids.slice(1, 3), ids.slice(0, 1), ids.slice(3)];
   const boundary = (group: number) => Math.ceil((group * ids.length) / count);
   return Array.from({ length: count }, (_, group) => ids.slice(boundary(group), boundary(group + 1)));
 }

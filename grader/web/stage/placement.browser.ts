@@ -20,7 +20,7 @@ import { type Listing, listMessages } from './listing.ts';
 import type { Scene, SceneMessage } from './scene.ts';
 import { isCut, tearOf } from './tear.ts';
 
-/** In pixels. A narrower stage puts its nodes into one column. */
+/** In pixels. A narrower stage puts its nodes into one column, unless it is compact. */
 const SPREAD_WIDTH_MIN = 520;
 const CROWN_HEIGHT = { full: 28, small: 22, tiny: 22 };
 const BUTTON_GAP = 6;
@@ -141,7 +141,7 @@ export class Placement {
     this.placed = new Map();
     this.crowdedOut = [];
     this.placedFor = '';
-    for (const form of box.width < SPREAD_WIDTH_MIN ? [] : forms) {
+    for (const form of box.width < SPREAD_WIDTH_MIN && !subject.isCompact ? [] : forms) {
       const arranger = form === forms.at(-1) ? arrangeTaller : arrangeWithin;
       this.arrangement = arranger(measureIn(form, false), layout, box);
       if (this.arrangement !== undefined) return;

@@ -80,7 +80,7 @@ export interface Blame {
 export interface StageOptions {
   /** Every field and move stays in view, even if the stage then has to scroll. A challenge needs them all. */
   readonly showsAllFields?: boolean | undefined;
-  /** The nodes take their smallest form even if a larger one fits, which leaves the most room for envelopes. */
+  /** The nodes always take their smallest form, and stand in a column only if nothing else fits. */
   readonly isCompact?: boolean | undefined;
   /** Called when the user opens a node or a message, and with undefined when that closes. */
   readonly onSelect?:
