@@ -44,7 +44,7 @@ export async function linkPreview(browser: Browser): Promise<Uint8Array> {
     content: `body > header, figcaption, .pause, .sentence, .ways-in, .promise, .hero ~ *, aside { display: none }
       .hero { height: 100vh; padding: 0 }
       .brand { font-size: 4rem }
-      .live-cluster { margin: 0; & > div { grid-template-rows: 31rem } }`,
+      .live-cluster { margin: 0; & > div { grid-template-rows: 31rem; padding: 0 } }`,
   });
   await page.evaluate(`document.querySelector('h1').textContent = 'Distributed systems';
     document.querySelector('.pitch > p').innerText = 'Build the protocols.\\nThen break them.'`);

@@ -39,6 +39,7 @@ test('it fits a phone, and stands still while it is paused or off screen', async
   await expect.poll(isMoving, patiently).toBe(false); // an envelope may still be arriving
   expect(await accessibilityViolations(page)).toEqual([]);
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(320);
+  expect((await page.locator('.live-cluster').boundingBox())?.height).toBeLessThan(600);
   await page.getByRole('button', { name: 'Resume' }).click();
   await expect.poll(isMoving, patiently).toBe(true);
   await page.getByText('Welcome.').last().scrollIntoViewIfNeeded();

@@ -67,6 +67,17 @@ test('the map links to what is released, and gives a lab without a chapter its o
   expect(map.match(/(?<=href=")[^"]+/g)).toEqual(['labs/04-single-decree-paxos.html']);
 });
 
+test('the page does not mention labs until one is released', async () => {
+  const { root } = smallCourse({
+    'course.yaml': 'results: r\nlabs: [{ lab: 04, weight: 1, release: 2027-03-02 }]\n',
+  });
+  const wordsOn = async (day: string) => {
+    const { files } = await new Publisher(root).build({ ...edition, day });
+    return String(files.get('index.html')).match(/>Labs?</g);
+  };
+  expect([await wordsOn('2027-03-01'), await wordsOn('2027-03-02')]).toEqual([null, ['>Labs<', '>Lab<']]);
+});
+
 const propertyOf = (page: unknown, name: string) =>
   new RegExp(`<meta property="og:${name}" content="([^"]*)">`).exec(String(page))?.[1];
 

@@ -88,8 +88,9 @@ function courseMap(site: Site): string {
   if (stations.length === 0) return '';
   const backup = `<p id="kept-here" hidden>The map shows where each lab stood when you last graded it in this browser.
 To keep a copy, choose <b>Back up all labs</b> in a lab's Files menu.</p>`;
+  const key = '<p class="key"><span class="lab">Lab</span> <span>Notes only</span></p>';
   return `<nav class="course" aria-labelledby="course"><h2 id="course">The course</h2>
-<p class="key"><span class="lab">Lab</span> <span>Notes only</span></p>
+${stations.some(({ lab }) => lab !== undefined) ? key : ''}
 ${mapMarkup(stations)}${hasEditor(site) ? backup : ''}</nav>`;
 }
 

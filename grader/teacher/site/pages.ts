@@ -118,7 +118,7 @@ export function frame(
   const brand = `<a class="home" href="${hrefOf(page, HOME_PAGE)}"${langOf('en', language)}>${name}</a>`;
   const links = [
     ...(site.hasChallenges ? [`<a href="${hrefOf(page, CHALLENGE_LIST)}">${words.challenge.all}</a>`] : []),
-    ...(isHome && main.includes('id="course"') ? ['<a href="#course">Labs</a>'] : []),
+    ...(isHome && main.includes(' data-lab="') ? ['<a href="#course">Labs</a>'] : []),
     ...(isHome && main.includes('id="chapters"') ? ['<a href="#chapters">Notes</a>'] : []),
   ];
   const body = `<a class="skip" href="#text">${words.skip}</a>
