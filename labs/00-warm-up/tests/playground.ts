@@ -104,7 +104,7 @@ export const playground: Playground = {
     {
       id: 'report-twice',
       title: 'Make a client report twice',
-      twist: 'The client takes a second answer for news.',
+      twist: 'The client treats a repeated answer as a new one.',
       difficulty: 1,
       objective: 'Make the client report two answers to one question.',
       task:
