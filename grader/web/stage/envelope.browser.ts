@@ -22,11 +22,7 @@ export interface EnvelopeOptions {
 /** The button stays where it is, and only the paper in it travels, so input never waits for an animation. */
 export function envelope(message: SceneMessage, { route, classes, at, open, point }: EnvelopeOptions) {
   const { key, from, to, phrase, raw, note, move, menu, isLost = false, isSelected = false } = message;
-  const onClick = ({ detail }: MouseEvent) => {
-    if (menu !== undefined) open();
-    // The second half of a double click would hit whichever envelope has taken the place of the first.
-    else if (detail < 2) move?.make();
-  };
+  const onClick = () => (menu === undefined ? move?.make() : open());
   const isPlayable = move !== undefined || menu !== undefined;
   const states = {
     'is-playable': isPlayable,

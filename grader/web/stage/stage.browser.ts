@@ -35,6 +35,7 @@ class StageView implements Controller {
     this.root.addEventListener('keydown', (event) => {
       if (event.repeat && event.key === 'Enter') event.preventDefault(); // a held key would make move after move
     });
+    this.root.addEventListener('click', ignoreSecondClick, { capture: true });
     this.connect();
   }
 
@@ -149,6 +150,12 @@ class StageView implements Controller {
     const reply = node === undefined && added !== undefined ? envelopeIn(content, added) : null;
     (reply ?? nodeIn(content, node ?? gone?.envelope.to ?? '') ?? this.root).focus({ preventScroll: true });
   }
+}
+
+/** The second click of a double click would hit whichever move has taken the place of the first. */
+function ignoreSecondClick(event: MouseEvent): void {
+  if (event.detail > 1 && event.target instanceof Element && event.target.closest('[data-move]') !== null)
+    event.stopPropagation();
 }
 
 class StageDirective extends AsyncDirective {

@@ -56,7 +56,6 @@ export class ChallengeView implements Controller {
     this.options = options;
     this.text = options.text;
     this.root.className = 'challenge-view';
-    this.root.addEventListener('click', ignoreSecondClick, { capture: true });
     document.addEventListener('keydown', (event) => this.onKey(event));
     element.append(this.root);
     void this.playTo(options.moves ?? []);
@@ -267,10 +266,4 @@ export class ChallengeView implements Controller {
   private find(selector: string): HTMLElement | null {
     return this.root.querySelector(selector);
   }
-}
-
-/** The second click of a double click would hit whichever move has taken the place of the first. */
-function ignoreSecondClick(event: MouseEvent): void {
-  if (event.detail > 1 && event.target instanceof Element && event.target.closest('[data-move]') !== null)
-    event.stopPropagation();
 }
