@@ -2,6 +2,7 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import type { Page } from 'playwright-core';
 import { afterAll, expect, test } from 'vitest';
 import { accessibilityViolations } from '#dev/axe';
 import { launchChromium } from '#dev/chromium';
@@ -27,7 +28,31 @@ afterAll(async () => {
 /** Two nodes and the tutorial; a tear; five nodes and logs. The others have nothing that these lack. */
 const CHECKED_BY_AXE = ['report-twice', 'block', 'split-while-growing'];
 
-test.for(challengeOrigins)('the challenges of $name stay legible until they are won', async ({ load }) => {
+/** `form` includes the scale. A node's `size` includes its buttons and its outputs. */
+function geometryOf(page: Page) {
+  return page.locator('.stage-view').evaluate((view) => ({
+    scrolls: view.scrollHeight > view.clientHeight + 1,
+    form: [...view.querySelectorAll('.stage-drawing')].map((it) => `${it.className} ${it.style.scale}`).join(),
+    nodes: [...view.querySelectorAll('.stage-node')].map((node) => ({
+      id: node.dataset.node,
+      place: `${node.style.left} ${node.style.top}`,
+      size: [node, ...node.children].reduce((sum, it) => sum + it.offsetHeight, 0),
+    })),
+  }));
+}
+
+type Geometry = Awaited<ReturnType<typeof geometryOf>>;
+
+/** A node may move only to make room: for itself on a laptop, and on a phone for one above it. */
+function jumps(before: Geometry, after: Geometry, isPhone: boolean): string[] {
+  if (after.form !== before.form) return [`The form changes to ${after.form}`];
+  const isResized = after.nodes.map(({ size }, i) => size !== before.nodes[i]?.size);
+  const mayMove = (i: number) => (isPhone ? isResized.slice(0, i).includes(true) : isResized[i]);
+  const moved = after.nodes.filter(({ place }, i) => place !== before.nodes[i]?.place && !mayMove(i));
+  return moved.map(({ id }) => `${id} jumps`);
+}
+
+test.for(challengeOrigins)('the challenges of $name stay legible and still until they are won', async ({ load }) => {
   const { playground, menu, workerCode, graphs } = await load();
   const problems: string[] = [];
   for (const text of menu.challenges) {
@@ -37,10 +62,16 @@ test.for(challengeOrigins)('the challenges of $name stay legible until they are 
     writeFileSync(file, await challengeFile({ id, text, workerCode, graph, site: 'test' }));
     const moves = shortestWin(playground, id, graph);
     for (const page of screens) {
+      const isPhone = page !== screens[0];
+      let before: Geometry | undefined;
       const look = async (made: number) => {
         const found = await labelProblems(page, '.challenge-screen');
         if (await page.evaluate(() => document.documentElement.scrollHeight > innerHeight))
           found.push('The page scrolls');
+        const geometry = await geometryOf(page);
+        found.push(...jumps(before ?? geometry, geometry, isPhone));
+        before = geometry;
+        if (geometry.scrolls && !isPhone) found.push('The stage scrolls');
         if (CHECKED_BY_AXE.includes(id) && made >= moves.length - 1)
           found.push(...(await accessibilityViolations(page)));
         problems.push(...found.map((it) => `${id}, ${page.viewportSize()?.width} px, move ${made}: ${it}`));

@@ -52,10 +52,22 @@ export function rectsOf(node: NodeSize, { places }: Arrangement): NodeRects {
   };
 }
 
-/** Whether the nodes can stay where they are, although some may have grown. */
-export function stillFits(nodes: readonly NodeSize[], arrangement: Arrangement, gap = 0): boolean {
+function fits(nodes: readonly NodeSize[], arrangement: Arrangement, gap = 0): boolean {
   const all = nodes.map((node) => rectsOf(node, arrangement).bounds);
   return all.every((one, i) => isInside(one, arrangement) && !all.slice(0, i).some((it) => collide(one, it, gap)));
+}
+
+/**
+ * For nodes that may have grown. One that has grown past the top or the bottom moves back inside, and the others stay
+ * where they are. Undefined if that is not enough.
+ */
+export function keptInside(nodes: readonly NodeSize[], before: Arrangement): Arrangement | undefined {
+  const places = nodes.map((node): [NodeId, Point] => {
+    const { x, y } = rectsOf(node, before).card;
+    return [node.id, { x, y: clamp(y, node.above, before.height - node.height - node.below) }];
+  });
+  const after = { ...before, places: new Map(places) };
+  return fits(nodes, after) ? after : undefined;
 }
 
 /**
@@ -89,11 +101,13 @@ function arrangeAt(nodes: readonly NodeSize[], layout: Layout, room: Size, scale
   const grown = nodes.map((it) => ({ ...it, below: Math.max(it.below, SLACK) }));
   return patternsOf(ids, layout)
     .map((pattern) => ({ ...box, scale, places: spread(grown, pattern, box) }))
-    .find((it) => stillFits(grown, it, NODE_GAP));
+    .find((it) => fits(grown, it, NODE_GAP));
 }
 
 /** In a column, the room between a node and its envelopes. */
 export const COLUMN_ARROW = 18;
+/** In a column, the room for the stage's own buttons. */
+const COLUMN_FOOTER = 36;
 
 /** How wide the nodes and the envelopes of a column are on a stage of this width. */
 export function columnWidths(stageWidth: number): { readonly node: number; readonly envelope: number } {
@@ -101,17 +115,24 @@ export function columnWidths(stageWidth: number): { readonly node: number; reado
   return { envelope, node: Math.min(340, stageWidth - 2 * MARGIN - COLUMN_ARROW - envelope) };
 }
 
-/** For a phone: one below the other, on the left. `footer`: the room to leave below the last. */
-export function inColumn(nodes: readonly NodeSize[], box: Size, footer = 0): Arrangement {
-  const needed = nodes.reduce((sum, it) => sum + it.above + it.height + it.below, footer);
-  const gap = Math.floor(clamp((box.height - needed) / nodes.length, 0, SLACK));
+/**
+ * For a phone: one below the other, on the left. `hasFooter`: the stage has buttons of its own, below the last node.
+ * `before`: where the nodes have stood so far. They then move only if one that has grown pushes them down.
+ */
+export function inColumn(nodes: readonly NodeSize[], box: Size, hasFooter = false, before?: Arrangement): Arrangement {
+  // The footer counts even while there is none, so that it fits when it appears.
+  const needed = nodes.reduce((sum, it) => sum + it.above + it.height + it.below, COLUMN_FOOTER);
+  const gap = Math.floor(clamp((box.height - needed) / Math.max(1, nodes.length - 1), 0, SLACK));
   const places = new Map<NodeId, Point>();
-  let y = 0;
+  let bottom = 0;
   for (const { id, above, height, below } of nodes) {
-    places.set(id, { x: MARGIN, y: y + above });
-    y += above + height + below + gap;
+    const wanted = before?.places.get(id)?.y ?? bottom + above + (places.size === 0 ? 0 : gap);
+    const y = Math.max(wanted, bottom + above);
+    places.set(id, { x: MARGIN, y });
+    bottom = y + height + below;
   }
-  return { places, scale: 1, width: box.width, height: Math.max(box.height, Math.round(y + footer)) };
+  const height = Math.max(box.height, bottom + (hasFooter ? COLUMN_FOOTER : 0));
+  return { places, scale: 1, width: box.width, height };
 }
 
 /** Each node's position, from 0 to 1 in both directions. */

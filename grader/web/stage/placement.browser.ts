@@ -8,9 +8,9 @@ import {
   arrangeTaller,
   arrangeWithin,
   inColumn,
+  keptInside,
   type NodeSize,
   rectsOf,
-  stillFits,
 } from './arrange.ts';
 import type { Form } from './card.browser.ts';
 import { envelopeIn, nodeIn } from './elements.browser.ts';
@@ -26,8 +26,6 @@ const CROWN_HEIGHT = { full: 28, small: 22, tiny: 22 };
 const BUTTON_GAP = 6;
 /** In a column: a node's outputs and the next node's crown share the room between them. */
 const COLUMN_GAP = 24;
-/** In a column: the room for the stage's own buttons. */
-const COLUMN_FOOTER = 40;
 const FULL_NODES_MAX = 3;
 /** A column of more nodes is too long, unless they are tiny. */
 const SMALL_IN_COLUMN_MAX = 4;
@@ -76,7 +74,9 @@ export class Placement {
   update(subject: Subject, box: Size | undefined): void {
     const { scene, showsAllFields } = subject;
     if (box === undefined) return this.show(subject);
-    const inputs = JSON.stringify([scene.nodes.map(({ id }) => id), scene.layout, box, showsAllFields]);
+    // On a phone, the height changes whenever a line of advice or the browser's address bar comes or goes.
+    const room = box.width < SPREAD_WIDTH_MIN ? box.width : box;
+    const inputs = JSON.stringify([scene.nodes.map(({ id }) => id), scene.layout, room, showsAllFields]);
     if (inputs !== this.arrangedFor) {
       this.largest.clear();
       this.arrange(subject, box, formsFor(subject));
@@ -105,7 +105,7 @@ export class Placement {
   /** Returns whether anything had to be placed. */
   private settle(subject: Subject, box: Size): boolean {
     let nodes = this.measure(subject);
-    if (this.arrangement === undefined || !stillFits(nodes, this.arrangement) || this.lacksFooter(nodes)) {
+    if (!this.makeRoom(nodes, box)) {
       // It does not go back to a larger form, which it would outgrow again.
       const forms = formsFor(subject);
       this.arrange(subject, box, forms.slice(Math.max(0, forms.indexOf(this.form))));
@@ -116,17 +116,21 @@ export class Placement {
     return true;
   }
 
-  private get footer(): number {
-    return this.drawing.querySelector('[data-button]') === null ? 0 : COLUMN_FOOTER;
+  private get hasFooter(): boolean {
+    return this.drawing.querySelector('[data-button]') !== null;
   }
 
-  private lacksFooter(nodes: readonly NodeSize[]): boolean {
-    const { arrangement, isColumn, footer } = this;
-    return (
-      isColumn &&
-      arrangement !== undefined &&
-      !stillFits(nodes, { ...arrangement, height: arrangement.height - footer })
-    );
+  /** Moves as few nodes as possible, for those that have grown. Returns false if they all need new places. */
+  private makeRoom(nodes: readonly NodeSize[], box: Size): boolean {
+    const before = this.arrangement;
+    if (before === undefined) return false;
+    const after = this.isColumn ? inColumn(nodes, box, this.hasFooter, before) : keptInside(nodes, before);
+    if (after === undefined) return false;
+    this.arrangement = after;
+    // In a column, an envelope that stayed behind would point at the wrong node.
+    const hasStayed = (id: NodeId) => !this.isColumn || after.places.get(id)?.y === before.places.get(id)?.y;
+    this.placed = new Map([...this.placed].filter(([, { envelope }]) => hasStayed(envelope.to)));
+    return true;
   }
 
   /** Takes the first of the forms that fits into the box. If none does, it takes the last, and the stage scrolls. */
@@ -147,7 +151,7 @@ export class Placement {
       if (this.arrangement !== undefined) return;
     }
     const form = nodes.length > SMALL_IN_COLUMN_MAX && forms.includes('tiny') ? 'tiny' : 'small';
-    this.arrangement = inColumn(measureIn(form, true), box, this.footer);
+    this.arrangement = inColumn(measureIn(form, true), box, this.hasFooter);
   }
 
   private measure(subject: Subject): NodeSize[] {
@@ -178,16 +182,16 @@ export class Placement {
   /** Returns false if nothing has changed since the last time. */
   private place({ cuts }: Scene, sizes: readonly NodeSize[], arrangement: Arrangement): boolean {
     const { drawing, isColumn } = this;
+    const { width, height } = arrangement;
     const envelopes = this.listing.drawn.flatMap(({ key, from, to }) => {
       const element = envelopeIn(drawing, key);
       return element === null ? [] : [{ key, from, to, isCut: isCut(cuts, from, to), ...sizeOf(element) }];
     });
     const buttons = [...drawing.querySelectorAll<HTMLElement>('[data-button]')];
-    const inputs = JSON.stringify([sizes, envelopes, cuts, buttons.map((it) => it.dataset.button)]);
+    const inputs = JSON.stringify([sizes, height, envelopes, cuts, buttons.map((it) => it.dataset.button)]);
     if (inputs === this.placedFor) return false;
     this.placedFor = inputs;
 
-    const { width, height } = arrangement;
     const nodes = new Map(sizes.map((it) => [it.id, rectsOf(it, arrangement)]));
     const cards = new Map([...nodes].map(([id, { card }]) => [id, card]));
     const tear = isColumn ? [] : tearOf(cards, cuts, arrangement);

@@ -53,7 +53,6 @@ class StageView implements Controller {
 
   show(scene: Scene, options: StageOptions): void {
     const { root, content, placement } = this;
-    const { arrangement } = placement;
     const before = snapshotOf(content, this.scene, placement.placed);
     const focused = root.querySelector(':focus');
     const focusedNode = focused?.closest<HTMLElement>('[data-node]')?.dataset.node;
@@ -67,7 +66,7 @@ class StageView implements Controller {
     // In Chromium, `:focus-within` does not see the focus in the popup, because that is in the top layer.
     if (focused !== null && !root.contains(document.activeElement)) this.focusNear(focusedNode, before);
     const { around, placed } = placement;
-    if (around !== undefined && placement.arrangement === arrangement && !prefersReducedMotion())
+    if (around !== undefined && !prefersReducedMotion())
       animate(content, around, before, snapshotOf(content, scene, placed));
   }
 
