@@ -104,6 +104,7 @@ const Ending = Type.Union([
     /** The nodes and the messages that the violation points to. */
     blame: object({
       nodes: list(NodeId, NODES_MAX),
+      former: list(object({ node: NodeId, words: Type.String(), hadAuthority: Type.Boolean() }), NODES_MAX),
       messages: list(object({ ...envelope, note: Type.String() }), MESSAGES_MAX),
     }),
     /** What the JavaScript engine says about an exception. */

@@ -23,6 +23,7 @@ import { withOnly } from '../../grading/course/rules-of.ts';
 import type { Counterexample } from '../../grading/judge/report.ts';
 import { counterexampleOf } from '../../grading/judge/runs/counterexample.ts';
 import { propertiesOf, watchRun } from '../../grading/judge/runs/judge-run.ts';
+import { stageOf } from '../../grading/judge/runs/stage.ts';
 import { blameOf } from '../stage/blame.ts';
 import { blamedEnvelopes } from '../stage/run-messages.ts';
 import { ALL_EVENTS, type EventFilter, EventLog, type TracerOf } from './event-log.ts';
@@ -303,12 +304,13 @@ export class Session {
   private endingOf(): Ending {
     const found = this.counterexample();
     if (found === null) return { kind: this.world.outcome?.kind === 'events-max' ? 'too-long' : 'finished' };
-    const { nodes, messages } = blameOf(found);
+    const plans = this.world.states.map(({ plan }) => plan);
+    const { nodes, former, messages } = blameOf(found, stageOf(plans, found, this.setup.stage).stage?.steps);
     const phraseFor = (message: Json) => phraseOf(message, this.setup.stage);
     return {
       kind: 'failed',
       counterexample: { ...found, events: found.events.slice(-1), pictures: [] },
-      blame: { nodes: nodes.slice(0, NODES_MAX), messages: blamedEnvelopes(messages.slice(-MESSAGES_MAX), phraseFor) },
+      blame: { nodes: nodes.slice(0, NODES_MAX), former, messages: blamedEnvelopes(messages.slice(-MESSAGES_MAX), phraseFor) },
       engineNote: this.setup.engineNote?.(),
     };
   }

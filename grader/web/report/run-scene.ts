@@ -39,7 +39,8 @@ export function sceneAfter(run: Run, event: TraceEvent): Scene | undefined {
   const { stage, events } = run;
   if (stage === undefined || !isStaged(run, event)) return undefined;
   const states = new Map<NodeId, NodeState>();
-  for (const step of stage.steps) if (step.event <= event.n) for (const node of step.changed) states.set(node.id, node);
+  const steps = stage.steps.filter((step) => step.event <= event.n);
+  for (const step of steps) for (const node of step.changed) states.set(node.id, node);
   const phrases = new Map(stage.phrases.flatMap(({ phrase, sent }) => sent.map((ref) => [ref, phrase])));
   const phraseFor = (message: Json, sent: Ref) => phrases.get(sent) ?? phraseOf(message);
 
@@ -47,7 +48,7 @@ export function sceneAfter(run: Run, event: TraceEvent): Scene | undefined {
   const lost = messagesLostIn(event).slice(-MESSAGES_MAX);
   const envelopes = envelopesOf([...inFlight, ...lost], phraseFor);
   const failure = failureAt(run, event);
-  const blamed = failure && blameOf(failure);
+  const blamed = failure && blameOf(failure, steps);
   const past = events.filter(({ n }) => n <= event.n);
   return {
     layout: stage.layout,
@@ -57,6 +58,7 @@ export function sceneAfter(run: Run, event: TraceEvent): Scene | undefined {
     blame: blamed && {
       outcome: 'violated',
       nodes: blamed.nodes,
+      former: blamed.former,
       messages: blamedEnvelopes(blamed.messages, phraseFor),
     },
   };

@@ -9,7 +9,7 @@ import { envelope } from './envelope.browser.ts';
 import { centreOf } from './geometry.ts';
 import { icon } from './icons.browser.ts';
 import type { Placement } from './placement.browser.ts';
-import type { Scene, SceneMessage, SceneNode } from './scene.ts';
+import type { FormerState, Scene, SceneMessage, SceneNode } from './scene.ts';
 import { cutWords, isCut } from './tear.ts';
 import { wires } from './wires.browser.ts';
 import { conditionOf, stateWords } from './words.ts';
@@ -117,10 +117,17 @@ function below(stage: Controller, { id, outputs }: SceneNode, cut: string | unde
   const { length } = placement.stackAt(id);
   const label = `${length} more ${messagesWord(length)} for ${id}`;
   const stack = opener(stage, { kind: 'stack', id }, 'stage-stack', label, html`${icon('message')}${length} more`);
+  const former = stage.scene.blame?.former?.find(({ node }) => node === id);
   return html`<div class="stage-below">
+    ${former === undefined ? nothing : formerNote(former)}
     ${(placement.form === 'tiny' ? outputs.slice(-1) : outputs).map(output)}
     ${cut === undefined ? nothing : cutNote} ${length === 0 ? nothing : stack}
   </div>`;
+}
+
+function formerNote({ words, hadAuthority }: FormerState) {
+  return html`<p class=${classMap({ 'stage-former': true, 'had-authority': hadAuthority })}
+    >${hadAuthority ? icon('crown') : nothing}${words}</p>`;
 }
 
 function placedEnvelope(stage: Controller, message: SceneMessage) {

@@ -75,6 +75,15 @@ export interface Blame {
   readonly nodes: readonly NodeId[];
   /** They may have been delivered long ago. One that is still in flight has the same key as there. */
   readonly messages: readonly SceneMessage[];
+  readonly former?: readonly FormerState[] | undefined;
+}
+
+/** Why a node is blamed, if its present state no longer shows that. */
+export interface FormerState {
+  readonly node: NodeId;
+  /** "was leader" */
+  readonly words: string;
+  readonly hadAuthority: boolean;
 }
 
 export interface StageOptions {

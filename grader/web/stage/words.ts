@@ -26,7 +26,7 @@ export function valueWords(value: StageValue): string {
   }
 }
 
-function tileWords({ term, text, isCommitted }: Tile): string {
+export function tileWords({ term, text, isCommitted }: Tile): string {
   const parts = [text, term === undefined ? undefined : `term ${term}`, isCommitted ? '(committed)' : undefined];
   return parts.filter((it) => it !== undefined).join(' ');
 }

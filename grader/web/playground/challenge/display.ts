@@ -39,6 +39,7 @@ export interface Ending {
   readonly title: string;
   readonly text: string;
   readonly nodes: readonly NodeId[];
+  readonly former?: Blame['former'];
   readonly messages: readonly Envelope[];
   readonly moves: readonly number[];
 }
@@ -101,7 +102,7 @@ export function sceneOf(position: Position, controls?: SceneControls, ending?: E
       received: receivedBy(it.id).map(deliverable),
     })),
     messages: waiting.map(deliverable),
-    blame: ending && { outcome: ending.outcome, nodes: ending.nodes, messages: ending.messages.map(returned) },
+    blame: ending && { outcome: ending.outcome, nodes: ending.nodes, former: ending.former, messages: ending.messages.map(returned) },
   };
 }
 

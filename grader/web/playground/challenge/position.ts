@@ -2,6 +2,7 @@
 import type { NodeId } from '#contract';
 import type { NodeState, Phrase } from '../../../engine/trace/stage.ts';
 import type { ChallengeWorld, Layout } from '../../../grading/course/playground.ts';
+import type { FormerState } from '../../stage/scene.ts';
 
 /** Moves are numbered from 1. Whatever happened before the first, the boots and the opening, counts as move 0. */
 export interface Position {
@@ -48,6 +49,7 @@ export interface FlawRun {
 
 export interface PositionBlame {
   readonly nodes: readonly NodeId[];
+  readonly former: readonly FormerState[];
   readonly messages: readonly Envelope[];
   readonly moves: readonly number[];
 }

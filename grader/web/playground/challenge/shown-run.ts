@@ -8,6 +8,7 @@ import { isRecord, short } from '../../../engine/trace/short.ts';
 import type { NodeState, StageDescription } from '../../../engine/trace/stage.ts';
 import type { ChallengeWorld } from '../../../grading/course/playground.ts';
 import type { Counterexample } from '../../../grading/judge/report.ts';
+import { stageOf } from '../../../grading/judge/runs/stage.ts';
 import { blameOf } from '../../stage/blame.ts';
 import { type Copy, Mail } from './mail.ts';
 import type { Envelope, FlawRun, MoveSummary, Position, PositionBlame } from './position.ts';
@@ -71,10 +72,10 @@ export class ShownRun {
 
   blame(counterexample: Counterexample): PositionBlame {
     const events = this.events.map((event) => this.mail.attributed(event));
-    const blamed = blameOf({ ...counterexample, events });
+    const blamed = blameOf({ ...counterexample, events }, stageOf(this.world.nodes, counterexample, this.stage).stage?.steps);
     const copies = this.mail.all.filter(({ sent }) => blamed.messages.some((it) => it.sent === sent));
     const moves = blamed.events.map((event) => this.numberOf(event));
-    return { nodes: blamed.nodes, messages: copies.map((it) => this.envelopeOf(it)), moves };
+    return { nodes: blamed.nodes, former: blamed.former, messages: copies.map((it) => this.envelopeOf(it)), moves };
   }
 
   /** `event`: the first of a move. */
