@@ -2,6 +2,7 @@
 import { CourseError } from '../../grading/course/errors.ts';
 import type { Challenge } from '../../grading/course/playground.ts';
 import { loadPlayground } from '../../grading/loader/load-playground.ts';
+import { stageProblemsIn } from './check-stage.ts';
 import { hasExam, loadFlaws, type ProvenFlaw } from './flaws.ts';
 import type { LabCheck } from './lab-check.ts';
 
@@ -22,6 +23,8 @@ export async function checkExam({ manifest, isFull, say }: LabCheck): Promise<vo
   }
   const challenges = (await loadPlayground(manifest.id))?.challenges ?? [];
   checkFlaws(flaws, challenges, { isFull, say });
+  for (const { variant, game, answer } of flaws)
+    for (const problem of stageProblemsIn(game, answer)) say(false, `exam flaw ${variant}, on the stage: ${problem}`);
 }
 
 /** `challenges`: the lab's public ones. */

@@ -8,7 +8,7 @@ import { checkRepair } from '../../web/playground/fix/check-repair.ts';
 import { buildFor, flawedProgram, loadLab, searchChallenge } from '../../web/playground/load-lab.ts';
 import { playAtRandom } from '../../web/playground/players.ts';
 import { checkHandIn } from './check-flawed.ts';
-import { loadStage, StageCheck } from './check-stage.ts';
+import { loadStage, StageCheck, stageProblemsIn } from './check-stage.ts';
 import type { LabCheck } from './lab-check.ts';
 
 const RANDOM_MOVES = 150;
@@ -56,6 +56,8 @@ export async function checkPlayground(
     try {
       const searched = await searchChallenge(lab, id);
       say(true, `challenge ${id}: it can be won in ${searched.answer.length} moves`);
+      for (const problem of stageProblemsIn(lab.playground.game(id, searched.graph), searched.answer))
+        say(false, `challenge ${id}, on the stage: ${problem}`);
       const flawed = flawedProgram(lab, id);
       if (flawed === undefined) continue;
       const states = await checkRepair(lab.playground, id, flawed, searched);

@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
 import { Type, tagged } from '#course';
+import { search } from '../../dev/support/small-challenge.ts';
 import { RunState } from '../../engine/simulator/run-state.ts';
 import type { StageDescription } from '../../engine/trace/stage.ts';
-import { StageCheck } from './check-stage.ts';
+import { StageCheck, stageProblemsIn } from './check-stage.ts';
 
 const protocol = { message: Type.Union([tagged('ping', {}), tagged('pong', {})]) };
 
@@ -40,4 +41,12 @@ test('a function that throws, and a declared type without words, are each report
     expect.stringMatching(/^`fields` throws for b, with the status null: .*term/),
     '`message` has no words for pong.',
   ]);
+});
+
+test('a challenge’s own words are tried along its win', () => {
+  const timer = () => {
+    throw new Error('no words');
+  };
+  const { game, answer } = search({ stage: { timer } });
+  expect(stageProblemsIn(game, answer)).toEqual([expect.stringMatching(/^`timer` throws for \w+: no words/)]);
 });

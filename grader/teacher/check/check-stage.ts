@@ -1,5 +1,6 @@
 /** Finds the mistakes in a lab's description of the stage. The stage itself hides them, by showing raw data instead. */
 import type { Json } from '#contract';
+import { RunState } from '../../engine/simulator/run-state.ts';
 import type { NodeView } from '../../engine/trace/picture.ts';
 import { short, typeOf } from '../../engine/trace/short.ts';
 import type { StageDescription } from '../../engine/trace/stage.ts';
@@ -8,6 +9,7 @@ import type { Protocol } from '../../grading/course/suite.ts';
 import { importModule } from '../../grading/loader/course-modules.ts';
 import { stageEntry } from '../../grading/loader/load-suite.ts';
 import { courseRoot } from '../../grading/loader/root.ts';
+import type { Game } from '../../web/playground/challenge/game.ts';
 
 /** Empty if the lab has no description. Throws a CourseError. */
 export async function loadStage(lab: string): Promise<StageDescription> {
@@ -21,7 +23,22 @@ export async function loadStage(lab: string): Promise<StageDescription> {
 const typesIn = (schema: Protocol['message']): string[] =>
   schema.anyOf?.flatMap(typesIn) ?? [schema.properties?.type?.const ?? []].flat();
 
-/** Give it the runs of correct programs. */
+/** Tries a challenge's words, which include its own `stage`, along the moves of a win. */
+export function stageProblemsIn(game: Game, win: readonly string[]): string[] {
+  const { nodes, protocol } = game.world;
+  const check = new StageCheck(game.stage);
+  const state = new RunState(nodes);
+  for (const event of game.counterexample(win)?.events ?? []) {
+    state.add(event);
+    check.checkNodes(state.nodes);
+    if (event.kind !== 'handler') continue;
+    for (const effect of event.effects) if (effect.kind === 'set-timer') check.checkTimer(effect.name);
+  }
+  check.checkHistory(state.nodes, protocol);
+  return check.problems;
+}
+
+/** Give it the runs of correct programs, or of a challenge's. */
 export class StageCheck {
   private readonly stage: StageDescription;
   /** Only the first problem of each function, and of each type of message. */
@@ -52,6 +69,10 @@ export class StageCheck {
       for (const { request } of requests) this.callWith('request', request);
       for (const { value } of outputs) this.callWith('output', value);
     }
+  }
+
+  checkTimer(name: string): void {
+    this.call('timer', () => name, () => this.stage.timer?.(name));
   }
 
   private checkMessage(message: Json, declared: readonly string[]): void {

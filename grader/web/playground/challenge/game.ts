@@ -56,10 +56,11 @@ export interface Judgement {
 const LOOKAHEAD_STATES = 500;
 
 export class Game {
-  private readonly world: ChallengeWorld;
+  readonly world: ChallengeWorld;
+  /** The lab's words, and the world's own. */
+  readonly stage: StageDescription;
   private readonly fewestMoves: number;
   private readonly lab: GameLab;
-  private readonly stage: StageDescription;
   private readonly test: ModelCheck;
   private readonly program: NodeRunner;
   private readonly stepper: Stepper;
