@@ -72,7 +72,11 @@ export class StageCheck {
   }
 
   checkTimer(name: string): void {
-    this.call('timer', () => name, () => this.stage.timer?.(name));
+    this.call(
+      'timer',
+      () => name,
+      () => this.stage.timer?.(name),
+    );
   }
 
   private checkMessage(message: Json, declared: readonly string[]): void {

@@ -310,7 +310,11 @@ export class Session {
     return {
       kind: 'failed',
       counterexample: { ...found, events: found.events.slice(-1), pictures: [] },
-      blame: { nodes: nodes.slice(0, NODES_MAX), former, messages: blamedEnvelopes(messages.slice(-MESSAGES_MAX), phraseFor) },
+      blame: {
+        nodes: nodes.slice(0, NODES_MAX),
+        former,
+        messages: blamedEnvelopes(messages.slice(-MESSAGES_MAX), phraseFor),
+      },
       engineNote: this.setup.engineNote?.(),
     };
   }

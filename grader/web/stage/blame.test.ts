@@ -11,7 +11,9 @@ const crashed: NodeState = { ...follower, isUp: false };
 
 /** The node has one state after each event, and the violation cites the second event. */
 function formerWords(states: readonly NodeState[]): string[] {
-  const events: TraceEvent[] = [{ n: 1, at: 0, kind: 'handler', node: 'a', cause: { kind: 'timer', name: 't' }, effects: [] }];
+  const events: TraceEvent[] = [
+    { n: 1, at: 0, kind: 'handler', node: 'a', cause: { kind: 'timer', name: 't' }, effects: [] },
+  ];
   const run = { events, facts: [{ ref: refOf(1, 0) }] } as unknown as Counterexample;
   const steps = states.map((state, event) => ({ event, changed: [state] }));
   return blameOf(run, steps).former.map(({ words }) => words);

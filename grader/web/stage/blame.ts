@@ -28,7 +28,10 @@ export interface Blamed {
  * A cited send blames its own message. Any other cited fact blames the message that its handler received. Each blames
  * the node at which it happened. `steps`: the nodes' states, up to the moment that is shown.
  */
-export function blameOf(run: Pick<Counterexample, 'facts' | 'violation' | 'events'>, steps: StagedRun['steps'] = []): Blamed {
+export function blameOf(
+  run: Pick<Counterexample, 'facts' | 'violation' | 'events'>,
+  steps: StagedRun['steps'] = [],
+): Blamed {
   const { facts, violation, events } = run;
   const refs = [...facts.map(({ ref }) => ref), ...(violation?.effects ?? [])];
   /** Each node → the last of its events that is cited. */
@@ -73,7 +76,9 @@ function valuesOf(state: NodeState | undefined): string[] {
   return (state?.fields ?? []).flatMap(({ label, memory, disk }) =>
     [memory, disk]
       .filter((value) => value !== undefined)
-      .flatMap((value) => (typeof value !== 'string' && value.kind === 'tiles' ? value.tiles.map(tileWords) : valueWords(value)))
+      .flatMap((value) =>
+        typeof value !== 'string' && value.kind === 'tiles' ? value.tiles.map(tileWords) : valueWords(value),
+      )
       .map((words) => `${label} ${words}`),
   );
 }

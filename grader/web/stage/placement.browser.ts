@@ -128,8 +128,8 @@ export class Placement {
     if (after === undefined) return false;
     this.arrangement = after;
     // In a column, an envelope that stayed behind would point at the wrong node.
-    const hasStayed = (id: NodeId) => !this.isColumn || after.places.get(id)?.y === before.places.get(id)?.y;
-    this.placed = new Map([...this.placed].filter(([, { envelope }]) => hasStayed(envelope.to)));
+    const hasMoved = nodes.some(({ id }) => after.places.get(id)?.y !== before.places.get(id)?.y);
+    if (this.isColumn && hasMoved) this.placed = new Map();
     return true;
   }
 
@@ -168,10 +168,11 @@ export class Placement {
       const firstButton = element?.querySelector<HTMLElement>(':scope > .stage-moves > *');
       const buttonsWidth = firstButton ? (firstButton.parentElement?.offsetWidth ?? 0) - firstButton.offsetLeft : 0;
       const crown = isColumn && place > 0 ? 0 : CROWN_HEIGHT[form];
+      const parts = grown(`memory ${id}`, heightOf('.stage-memory')) + grown(`disk ${id}`, heightOf('.stage-disk'));
       return {
         id,
         width: element?.offsetWidth ?? 0,
-        height: grown(`memory ${id}`, heightOf('.stage-memory')) + grown(`disk ${id}`, heightOf('.stage-disk')),
+        height: Math.max(parts, element?.offsetHeight ?? 0), // both parts may have been rounded down
         buttonsWidth,
         above: grown(`above ${id}`, Math.max(crown, buttons === 0 ? 0 : buttons + BUTTON_GAP)),
         below: grown(`below ${id}`, Math.max(isColumn ? COLUMN_GAP : 0, heightOf('.stage-below'))),

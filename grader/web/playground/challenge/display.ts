@@ -102,7 +102,12 @@ export function sceneOf(position: Position, controls?: SceneControls, ending?: E
       received: receivedBy(it.id).map(deliverable),
     })),
     messages: waiting.map(deliverable),
-    blame: ending && { outcome: ending.outcome, nodes: ending.nodes, former: ending.former, messages: ending.messages.map(returned) },
+    blame: ending && {
+      outcome: ending.outcome,
+      nodes: ending.nodes,
+      former: ending.former,
+      messages: ending.messages.map(returned),
+    },
   };
 }
 

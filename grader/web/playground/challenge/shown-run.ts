@@ -72,7 +72,10 @@ export class ShownRun {
 
   blame(counterexample: Counterexample): PositionBlame {
     const events = this.events.map((event) => this.mail.attributed(event));
-    const blamed = blameOf({ ...counterexample, events }, stageOf(this.world.nodes, counterexample, this.stage).stage?.steps);
+    const blamed = blameOf(
+      { ...counterexample, events },
+      stageOf(this.world.nodes, counterexample, this.stage).stage?.steps,
+    );
     const copies = this.mail.all.filter(({ sent }) => blamed.messages.some((it) => it.sent === sent));
     const moves = blamed.events.map((event) => this.numberOf(event));
     return { nodes: blamed.nodes, former: blamed.former, messages: copies.map((it) => this.envelopeOf(it)), moves };
