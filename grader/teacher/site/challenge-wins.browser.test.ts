@@ -32,11 +32,13 @@ const CHECKED_BY_AXE = ['report-twice', 'block', 'split-while-growing'];
 function geometryOf(page: Page) {
   return page.locator('.stage-view').evaluate((view) => ({
     scrolls: view.scrollHeight > view.clientHeight + 1,
-    form: [...view.querySelectorAll('.stage-drawing')].map((it) => `${it.className} ${it.style.scale}`).join(),
-    nodes: [...view.querySelectorAll('.stage-node')].map((node) => ({
+    form: [...view.querySelectorAll<HTMLElement>('.stage-drawing')]
+      .map((it) => `${it.className} ${it.style.scale}`)
+      .join(),
+    nodes: [...view.querySelectorAll<HTMLElement>('.stage-node')].map((node) => ({
       id: node.dataset.node,
       place: `${node.style.left} ${node.style.top}`,
-      size: [node, ...node.children].reduce((sum, it) => sum + it.offsetHeight, 0),
+      size: [node, ...node.querySelectorAll<HTMLElement>(':scope > *')].reduce((sum, it) => sum + it.offsetHeight, 0),
     })),
   }));
 }
