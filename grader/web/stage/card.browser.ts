@@ -56,12 +56,20 @@ export function card(node: SceneNode, options: CardOptions) {
 const crown = html`<svg class="stage-crown" viewBox="0 0 42 30" aria-hidden="true">
   <path d="M5 30 2 7l11 9 8-14 8 14 11-9-3 23"/></svg>`;
 
-/** Those that both parts have come first, so that they get the same columns in both. */
+/**
+ * Those that both parts have come first, so that they get the same columns in both. A log comes last, even after a
+ * crash has left nothing to share, so that the disk keeps its shape.
+ */
 function fieldsIn(part: Part, fields: readonly StageField[]): StageField[] {
-  const isShared = ({ memory, disk }: StageField) => memory !== undefined && disk !== undefined;
-  const own = fields.filter((it) => it[part] !== undefined);
-  return [...own.filter(isShared), ...own.filter((it) => !isShared(it))];
+  const rankOf = ({ memory, disk }: StageField) => {
+    if (memory !== undefined && disk !== undefined) return 0;
+    return isLog(disk) ? 2 : 1;
+  };
+  return fields.filter((it) => it[part] !== undefined).sort((a, b) => rankOf(a) - rankOf(b));
 }
+
+const isLog = (value: StageValue | undefined): boolean =>
+  typeof value === 'object' && value.kind === 'tiles' && value.tiles.some(({ term }) => term !== undefined);
 
 /** One line for each part. A value that is the same in both appears only on the disk. */
 function tinyFields(fields: readonly StageField[]): [StageField[], StageField[]] {
@@ -81,8 +89,7 @@ function tinyFields(fields: readonly StageField[]): [StageField[], StageField[]]
 
 function abridged(value: StageValue): StageValue {
   if (typeof value === 'string' || value.kind !== 'tiles') return value;
-  const hasTerms = value.tiles.some(({ term }) => term !== undefined);
-  const last = value.tiles.slice(hasTerms ? -TINY_TILES : -1);
+  const last = value.tiles.slice(isLog(value) ? -TINY_TILES : -1);
   const tiles = last.map(({ text, ...tile }) => (tile.term === undefined ? { ...tile, text } : tile));
   return { ...value, tiles, omitted: (value.omitted ?? 0) + value.tiles.length - tiles.length };
 }
