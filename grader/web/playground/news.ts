@@ -55,7 +55,7 @@ const newAuthority = (old: FrameNode, node: FrameNode): string | undefined =>
 
 function newRole(old: FrameNode, { id, isUp, state }: FrameNode): string | undefined {
   const hasChanged = old.isUp && isUp && old.state.role.word !== state.role.word;
-  return hasChanged ? `${id} is now ${state.role.word}.` : undefined;
+  return hasChanged ? `${id} goes from ${old.state.role.word} to ${state.role.word}.` : undefined;
 }
 
 function newOutput(old: FrameNode, { id, state: { outputs } }: FrameNode): string | undefined {

@@ -178,12 +178,12 @@ test('random faults hit the leader, end again, and are told one at a time', () =
   const frames = framesUnderFaults(session, 14);
   const news = frames.slice(1).flatMap((frame, i) => newsBetween(frames[i] ?? frame, frame) ?? []);
   expect(news.flatMap(({ text, isMajor }) => (isMajor ? text : []))).toEqual([
-    's1 is now leader.',
+    's1 goes from candidate to leader.',
     's1 crashes, and loses its memory.',
-    's3 is now leader.',
+    's3 goes from candidate to leader.',
     's1 restarts.',
     's3 is cut off from the others.',
-    expect.stringMatching(/^s[^3] is now leader/),
+    expect.stringMatching(/^s[^3] goes from candidate to leader/),
     'The network heals.',
   ]);
 });

@@ -31,7 +31,7 @@ function causeOf({ node, cause }: HandlerEvent, stage: StageDescription | undefi
       return `${who} receives “${phraseOf(cause.message, stage).words}” from ${sender}.`;
     }
     case 'timer':
-      return `${who}'s ${word(cause.name)} timer fires.`;
+      return `${who}’s ${word(cause.name)} timer fires.`;
     default:
       return cause satisfies never;
   }

@@ -96,14 +96,15 @@ function coordinatorFields(view: NodeView<JobTypes>): StageField[] {
   return [reported('maps'), reported('reduces')];
 }
 
+/** A reduce task first fetches its input, so a worker that has a task may be computing nothing. */
 function workerFields(view: NodeView<JobTypes>): StageField[] {
   const running = executionsOf(view, 0).find(({ isRunning }) => isRunning);
   const results = view.requests.flatMap(({ boot, request }) =>
     boot === view.boot && request !== null ? `${request.type === 'mapped' ? 'm' : 'r'}${request.index}` : [],
   );
   return [
-    { label: 'running', memory: running?.name ?? 'nothing' },
-    { label: 'has run', memory: asTiles(results, 'nothing') },
+    { label: 'computing', memory: running?.name ?? 'nothing' },
+    { label: 'computed', memory: asTiles(results, 'nothing') },
   ];
 }
 
@@ -244,6 +245,10 @@ function wordsOf(message: Types['message']): string | undefined {
 
 function request(request: Types['request']): string | undefined {
   switch (request?.type) {
+    case 'mapped':
+      return `Result of map ${request.index}`;
+    case 'reduced':
+      return `Result of reduce ${request.index}`;
     case 'append':
       return `Append ${request.id}`;
     case 'read':

@@ -81,8 +81,9 @@ function eventList(player: Player, { events, latest }: Frame) {
     };
     // A student who has added a print wants to read it.
     const isInFull = current || text.includes(' prints: ');
+    const details = `${rest.trim()}.` === sentence ? nothing : html`<small>${rest}</small>`;
     return html`<li class=${classMap({ current, 'in-full': isInFull })}><button type="button" title=${text}
-      @click=${rewind}><i>${label}</i> <b>${sentence}</b> <small>${rest}</small></button></li>`;
+      @click=${rewind}><i>${label}</i> <b>${sentence}</b> ${details}</button></li>`;
   };
   return html`<div class="log">
     <ul class="events">${repeat(listed, ({ n }) => n, item)}</ul>
