@@ -5,9 +5,9 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from '../../grading/course/errors.ts';
 import { bundleCourse, CompileError } from '../../grading/loader/course-modules.ts';
+import { diagramWordsIn, type Language, languages } from '../../views/viewer/languages.ts';
 import type { SpaceTime } from '../../views/viewer/rows.ts';
 import { spaceTimeOf } from '../../views/viewer/space-time.ts';
-import { type Language, languages } from '../../views/viewer/words.ts';
 import { type Figure, isFigure } from './figures/figure.ts';
 import { type SimulatedFigure, simulate } from './figures/simulate.ts';
 import type { Problem } from './sources.ts';
@@ -50,7 +50,9 @@ async function simulateAndDraw(figure: Figure): Promise<DrawnFigure | string> {
     // A lab's picture has English words in it.
     const runIn = (language: Language) =>
       language === 'en' ? simulated.run : { ...simulated.run, pictures: undefined };
-    const rows = Object.fromEntries(languages.map((language) => [language, spaceTimeOf(runIn(language), language)]));
+    const rows = Object.fromEntries(
+      languages.map((language) => [language, spaceTimeOf(runIn(language), diagramWordsIn[language])]),
+    );
     return { ...simulated, rows: rows as DrawnFigure['rows'] }; // one for each language
   } catch (error) {
     return explainError(error);

@@ -5,7 +5,7 @@ import { listLabs } from '../../grading/loader/labs.ts';
 import { loadPlayground } from '../../grading/loader/load-playground.ts';
 import { courseRoot } from '../../grading/loader/root.ts';
 import { shortLab } from '../../views/reports/commands.ts';
-import { wordsIn } from '../../views/viewer/words.ts';
+import { diagramWordsIn } from '../../views/viewer/languages.ts';
 import { chaptersIn, describeProblem, readNotes, slidesPath } from './sources.ts';
 
 const edition = { readers: 'instructors', day: '2027-01-01' } as const;
@@ -64,7 +64,7 @@ describe('the notes', () => {
   });
 
   test('Chinese figures have no English words', () => {
-    const { brief, stepper } = wordsIn.en;
+    const { brief, stepper } = diagramWordsIn.en;
     const phrases = [...Object.values(brief), ...Object.values(stepper), 'receives', 'sends', 'stores'];
     const english = new RegExp(`(^|[ "])(${phrases.join('|')})[ ",]`);
     const runs = [...site.files].filter(([path]) => path.endsWith('.zh.js'));

@@ -2,7 +2,7 @@
 import { chapterNumber, isAppendix } from '../../grading/loader/chapters.ts';
 import { markupOf } from '../../views/picture/markup.ts';
 import { escaped } from '../../views/picture/svg-text.ts';
-import type { Language } from '../../views/viewer/words.ts';
+import type { Language } from '../../views/viewer/languages.ts';
 import { headOf, type Policy } from '../../web/page/document.ts';
 import { mark } from '../../web/page/mark.ts';
 import { fontStyle } from './assets.ts';

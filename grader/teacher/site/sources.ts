@@ -7,7 +7,7 @@ import { record } from '../../grading/course/schemas.ts';
 import { chapterNumber, isChapterFolder } from '../../grading/loader/chapters.ts';
 import { isClutter } from '../../grading/loader/clutter.ts';
 import { kitOf, rootFor } from '../../grading/loader/root.ts';
-import { type Language, languages } from '../../views/viewer/words.ts';
+import { type Language, languages } from '../../views/viewer/languages.ts';
 import { Day, readYaml, Text } from '../course/yaml.ts';
 
 /** The lines between the two `---` that open a Markdown file, and the text after them. */

@@ -1,5 +1,5 @@
-/** The site's own interface strings, in each language. Those inside a diagram are in `grader/views/viewer/words.ts`. */
-import type { Language } from '../../views/viewer/words.ts';
+/** The site's own interface strings, in each language. Those of a diagram are in `views/viewer/languages.ts`. */
+import type { Language } from '../../views/viewer/languages.ts';
 
 const en = {
   name: 'English',

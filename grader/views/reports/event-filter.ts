@@ -5,7 +5,7 @@ import { typeOf } from '../../engine/trace/short.ts';
 import type { Counterexample, OpenedRun } from '../../grading/judge/report.ts';
 import { citedIn } from '../diagram/cited.ts';
 import { drawnEvents } from '../diagram/key-events.ts';
-import { wordsIn } from '../viewer/words.ts';
+import { en } from '../viewer/words.ts';
 
 export type Run = Counterexample | OpenedRun;
 
@@ -57,7 +57,7 @@ export class EventFilter {
     if (known !== undefined) return known;
     const changes = event.kind === 'handler' ? (event.changes ?? []).map(({ text }) => text) : [];
     const status = 'status' in event ? JSON.stringify(event.status) : '';
-    const text = [`#${event.n}`, ...wordsIn.en.lines(event), ...changes, status].join('\n').toLowerCase();
+    const text = [`#${event.n}`, ...en.lines(event), ...changes, status].join('\n').toLowerCase();
     this.texts.set(event, text);
     return text;
   }

@@ -5,7 +5,7 @@ import { eventOf, type HandlerEvent, refOf, type Send, sentOf, type TraceEvent }
 import { short, typeOf } from '../../engine/trace/short.ts';
 import { harmless, mentions, shorten, widthOf } from '../../engine/trace/text.ts';
 import type { PictureAfter, Row, SpaceTime, Span } from './rows.ts';
-import { type Language, sidesOf, type Words, wordsIn } from './words.ts';
+import { en, sidesOf, type Words } from './words.ts';
 
 export interface ShownRun {
   readonly nodes: readonly NodeId[];
@@ -41,8 +41,8 @@ const ROW_MAX = 84;
 const VALUE_MAX = 120;
 const LINES_MAX = 140;
 
-export function spaceTimeOf(run: ShownRun, language: Language = 'en'): SpaceTime {
-  const builder = new Builder(run, wordsIn[language]);
+export function spaceTimeOf(run: ShownRun, words: Words = en): SpaceTime {
+  const builder = new Builder(run, words);
   for (const event of run.events) builder.add(event);
   return builder.result();
 }

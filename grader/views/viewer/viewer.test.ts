@@ -4,11 +4,11 @@ import { longRun } from '#dev/long-run';
 import { eventOf, type HandlerEvent, refOf, sentOf, type TraceEvent } from '../../engine/trace/events.ts';
 import { markupOf } from '../picture/markup.ts';
 import { namedIn } from '../reports/named.ts';
+import { diagramWordsIn, languages } from './languages.ts';
 import { layoutOf, rowAt, wrappedText, yOf } from './layout.ts';
 import { relationsTo, statesAt } from './rows.ts';
 import { spaceTimeOf } from './space-time.ts';
 import { rowShapes, svgOf } from './svg.ts';
-import { languages } from './words.ts';
 
 /** Lamport's →, from its definition. */
 function happenedBefore(events: readonly TraceEvent[], a: number, b: number): boolean {
@@ -130,7 +130,8 @@ test('a row can name a message whose arrival has no row', () => {
 
 test.each(languages)('a model check shows no times in %s', (language) => {
   const events: TraceEvent[] = [{ ...boot, effects: [{ kind: 'set-timer', name: 'election', ms: 60 }] }];
-  const rowWith = (isUntimed: boolean) => spaceTimeOf({ nodes: ['a'], events, marks: [], isUntimed }, language).rows[0];
+  const rowWith = (isUntimed: boolean) =>
+    spaceTimeOf({ nodes: ['a'], events, marks: [], isUntimed }, diagramWordsIn[language]).rows[0];
   expect(rowWith(false)?.lines.at(-1)).toMatch(/60 ms$/);
   expect(rowWith(true)?.lines.at(-1)).toMatch(/election$/);
 });

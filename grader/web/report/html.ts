@@ -76,14 +76,19 @@ export interface HtmlOptions extends Omit<ReportNotes, 'baselines'> {
   readonly runsFolder?: string | undefined;
   /** The id of the failure to start with. Default: the most important one. */
   readonly show?: string | undefined;
+  /** A file next to the page that has the report as text. Default: the page has that text itself. */
+  readonly textFile?: string;
 }
 
 export function renderHtml(report: GradeReport, options: HtmlOptions = {}): Promise<string> {
-  const { lead, runsFolder, show, engineNotes, typeErrors, files } = options;
+  const { lead, runsFolder, show, engineNotes, typeErrors, files, textFile } = options;
   const notes = { engineNotes, typeErrors, files };
   const title = `Lab ${shortLab(report.lab.id)} · ${report.lab.title} · ${programName(report.program)}`;
   const saving = runsFolder === undefined ? { saved: false } : { runsFolder };
-  const text = renderText(report, { ...plainPage, ...saving, ...notes, show, verbose: true });
+  const text =
+    textFile === undefined
+      ? renderText(report, { ...plainPage, ...saving, ...notes, show, verbose: true })
+      : `This page needs JavaScript.\nThe report is also in ${textFile}.`;
   const topics = topicsOf(report, show);
   const chosen = topics.find((it) => it.id === show && failureOf(it) !== undefined)?.id;
   const smaller = runsFolder === undefined ? report : withoutHugeRuns(report, chosen ?? topics[0]?.id);

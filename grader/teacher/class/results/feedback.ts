@@ -99,6 +99,7 @@ export async function feedbackOf(
   const page = await renderHtml(report, {
     files,
     runsFolder: RUNS,
+    textFile: 'feedback.txt',
     lead: [
       `${title}.${transcripts.length === 0 ? '' : replaying}`,
       ...grade,

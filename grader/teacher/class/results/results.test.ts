@@ -120,6 +120,7 @@ test("feedback has the student's source, but no file that the lab gave to the pr
   const page = String(feedback.get('feedback.html'));
   expect([...files.values()].map((text) => page.includes(text))).toEqual([true, false]);
   expect([...feedback.keys()].filter((name) => name.endsWith('.html'))).toEqual(['feedback.html']);
+  expect(page).toMatch(/<noscript>[^/]*is also in feedback.txt/);
   expect(page.length).toBeLessThan(250_000);
 });
 
