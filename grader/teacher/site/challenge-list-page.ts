@@ -8,8 +8,8 @@ import { hrefOf } from './rendering.ts';
 
 export const LIST_TITLE = 'Break the protocol';
 export const LIST_SUMMARY =
-  'You need no code: you decide which messages arrive, which timers fire and which nodes crash. ' +
-  'Find a run that goes wrong, in as few moves as you can.';
+  'You decide which messages arrive, which timers fire and which nodes crash. ' +
+  'Find a run that goes wrong, in as few moves as you can. Winning takes no code.';
 
 const difficulties = { 1: 'Very easy', 2: 'Easy', 3: 'Medium', 4: 'Hard', 5: 'Very hard' };
 
@@ -19,12 +19,12 @@ const groupOf = ({ tutorial, difficulty }: ListedChallenge): string =>
 /** `challenges`: in order. */
 export function listPage(site: Site, challenges: readonly ListedChallenge[]): string {
   const groups = [...new Set(challenges.map(groupOf))].map((title) => {
-    const cards = challenges.filter((it) => groupOf(it) === title).map(cardOf);
+    const cards = challenges.flatMap((it, place) => (groupOf(it) === title ? cardOf(it, place + 1) : []));
     return groupMarkup(title, cards);
   });
   const shipped = challenges.filter((it) => it.shipped !== undefined).map(featuredCard);
   // Whoever is new should see the easiest first.
-  if (shipped.length > 0) groups.splice(1, 0, groupMarkup('Bugs that shipped', shipped));
+  if (shipped.length > 0) groups.splice(2, 0, groupMarkup('Bugs that shipped', shipped));
   const main = `<div class="challenge-list"><h1>${LIST_TITLE}</h1><p class="summary">${LIST_SUMMARY}</p>
 <p id="challenges-won"></p>
 ${groups.join('\n') || '<p>This course has no challenges yet.</p>'}</div>`;
@@ -50,12 +50,14 @@ const resultOf = ({ id, origin }: ListedChallenge): string =>
     ? '<span>Needs <code>lockstep play</code></span>'
     : `<b class="result" data-result-of="${id}"></b>`;
 
-function cardOf(challenge: ListedChallenge): string {
+/** `number`: its place in the order, which its own page shows too. */
+function cardOf(challenge: ListedChallenge, number: number): string {
   const { title, topic, shipped, tutorial } = challenge;
-  const details = [`<span>${topic.title}</span>`];
+  const details = [`<span>Topic: ${topic.title}</span>`];
   if (shipped !== undefined) details.push(`<b class="shipped">${shippedIn(challenge)}</b>`);
+  const link = linkTo(challenge, `${number}. ${escaped(title)}`);
   const guided = tutorial === undefined ? '' : '<p>This one shows you the controls, move by move.</p>';
-  return `<li${tutorial === undefined ? '' : ' class="guided"'}><h3>${linkTo(challenge, escaped(title))}</h3>
+  return `<li${tutorial === undefined ? '' : ' class="guided"'}><h3>${link}</h3>
 ${twistOf(challenge)}${guided}<p class="details">${details.join(' ')} ${resultOf(challenge)}</p></li>`;
 }
 

@@ -94,7 +94,7 @@ function placedNode(stage: Controller, node: SceneNode, cut: string | undefined)
 function opener(stage: Controller, opens: Opened, className: string, label: string, content: unknown) {
   const { kind, id } = opens;
   const isOpen = stage.opened?.kind === kind && stage.opened.id === id;
-  return html`<button type="button" class=${className} data-opens="${kind} ${id}" aria-label=${label}
+  return html`<button type="button" class=${className} data-opens="${kind} ${id}" aria-label=${label} title=${label}
     aria-haspopup="dialog" aria-expanded=${isOpen} @click=${() => stage.toggle(opens)}>${content}</button>`;
 }
 

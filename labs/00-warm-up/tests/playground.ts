@@ -122,14 +122,14 @@ export const playground: Playground = {
         'second for a new one. Any retry can cause this, because a client cannot tell a slow answer from a lost one.',
       fix: 'The client must recognise duplicates by the id of the question, not by the contents of the answer.',
       tutorial: [
-        { move: 'request c1', text: 'You decide what happens next. Press the button at c1 to give it its question.' },
+        { move: 'request c1', text: 'You decide what happens next. Press “Ask q1” to make c1 ask its question.' },
         { move: 'deliver c1 s ask', text: 'A message arrives only if you deliver it. Press the envelope.' },
         { move: 'fire c1 q1', text: 'Leave that answer on its way. Let c1 time out, as if it had waited too long.' },
         { move: 'deliver c1 s ask', text: 'c1 has asked the same question again. Deliver it.' },
         { move: 'deliver s c1 answer', text: 'Now two answers are on their way. Deliver the one with ticket 1.' },
         {
           move: 'deliver s c1 answer 2',
-          text: 'Deliver ticket 2 to win. (“Again” would deliver an old message twice.)',
+          text: 'Deliver ticket 2 to win. (To save a move next time, use “Again” to deliver the question twice.)',
         },
       ],
       variant: 'a-new-ticket-is-news',
@@ -167,7 +167,7 @@ export const playground: Playground = {
       repair: {
         runsOn: 'the server',
         question: 'The server saved its counter, but not which question had which ticket. What else must it save?',
-        reference: 'this.save({ count, tickets });',
+        reference: "this.save('count', this.count);\nthis.save('tickets', this.tickets);",
         stillWorks: [
           milestone({
             what: 'a restarted server can repeat its answers to two different questions',

@@ -5,6 +5,7 @@ import {
   type NodeId,
   type Playground,
   type PlaygroundWorld,
+  type Ref,
   typed,
   Violation,
 } from '#course';
@@ -59,7 +60,7 @@ const worlds: PlaygroundWorld[] = [
   },
 ];
 
-const oneLeaderAtATime = property<{ leader: NodeId | null }>({
+const oneLeaderAtATime = property<{ leader: { node: NodeId; ref: Ref } | null }>({
   id: 'one-leader-at-a-time',
   class: 'safety',
   rule: 'Two servers never believe at the same moment that they lead. (Raft does not promise this.)',
@@ -72,11 +73,11 @@ const oneLeaderAtATime = property<{ leader: NodeId | null }>({
   initial: () => ({ leader: null }),
   on: {
     status({ leader }, { node, after, ref }) {
-      if (after?.role !== 'leader') return { leader: leader === node ? null : leader };
-      if (leader === null || leader === node) return { leader: node };
+      if (after?.role !== 'leader') return { leader: leader?.node === node ? null : leader };
+      if (leader === null || leader.node === node) return { leader: leader ?? { node, ref } };
       return new Violation(
-        { facts: [ref], subject: { kind: 'status', path: ['role'] }, nodes: [leader, node] },
-        `${node} leads term ${after.term}, and ${leader} still believes that it leads.`,
+        { facts: [leader.ref, ref], subject: { kind: 'status', path: ['role'] }, nodes: [leader.node, node] },
+        `${node} leads term ${after.term}, and ${leader.node} still believes that it leads.`,
       );
     },
   },

@@ -45,10 +45,11 @@ export interface Ending {
 }
 
 /** `last`: the last position of a run. Undefined if that run is undecided. */
-export function endingOf(last: Position, { headline, held }: Pick<Replay, 'headline' | 'held'>): Ending | undefined {
+export function endingOf(last: Position, run: Pick<Replay, 'headline' | 'held'>, isOwn = false): Ending | undefined {
+  const { headline, held } = run;
   const { violation, rule, blame, history } = last;
   if (violation !== undefined) {
-    const text = `This violates the rule ${rule.name}: ${rule.text}`;
+    const text = `${isOwn ? 'You win. You broke' : 'This violates'} the rule ${rule.name}: ${rule.text}`;
     const title = headline ?? 'The protocol is broken';
     return { outcome: 'violated', title, text, nodes: [], messages: [], moves: [], ...blame };
   }

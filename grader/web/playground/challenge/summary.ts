@@ -85,7 +85,7 @@ function effectsOf(event: TraceEvent, change: NodeChange, divergence: string | u
   const said = [acted, divergence].filter((it) => it !== undefined);
   if (said.length > 0) return said.join(' ');
   if (event.cause.kind === 'start') return 'It knows only what is on its disk.';
-  return changedFields(change) ?? 'It sends nothing.';
+  return changedFields(change) ?? 'It sends and reports nothing.';
 }
 
 function roleChange({ before, after }: NodeChange): string[] {

@@ -153,7 +153,7 @@ export class ChallengeView implements Controller {
   }
 
   private atEndOf(own: Position): ScreenState {
-    return { own, replay: undefined, last: own, shown: own, ending: endingOf(own, this.text) };
+    return { own, replay: undefined, last: own, shown: own, ending: endingOf(own, this.text, true) };
   }
 
   private async show(wanted: number): Promise<void> {

@@ -107,7 +107,7 @@ export class FixPanel {
       onSubmit: () => void this.check(),
     };
     const mark = mode === 'fixed' ? 'fixed' : 'flawed';
-    const title = lines === original ? 'The flawed code' : 'Your code';
+    const title = lines === original ? 'The flawed TypeScript' : 'Your code';
     return html`<h3 class="excerpt-title">${title} <span>on ${runsOn}</span></h3>
       ${listing({ excerpt, mark, note, editing: mode === 'plain' ? undefined : editing })}`;
   }

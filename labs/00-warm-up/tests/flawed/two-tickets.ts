@@ -18,18 +18,18 @@ export class Server extends Node<Message, never, never, Options> {
 
   // excerpt:start
   override onStart() {
-    const saved = this.load();
-    this.count = saved.count;
-    this.tickets = saved.tickets;
+    this.count = this.load('count', 0);
+    this.tickets = this.load('tickets', {});
   }
   ticketFor(id: string) {
-    const tickets = this.tickets;
-    tickets[id] ??= ++this.count;
-    const count = this.count;
+    if (!(id in this.tickets)) {
+      this.count += 1;
+      this.tickets[id] = this.count;
+    }
     // flaw:start
-    this.save({ count });
+    this.save('count', this.count);
     // flaw:end
-    return tickets[id];
+    return this.tickets[id] ?? 0;
   }
   // excerpt:end
 
@@ -37,12 +37,13 @@ export class Server extends Node<Message, never, never, Options> {
     if (this.questions.includes(id)) this.send(from, { type: 'answer', id, ticket: this.ticketFor(id) });
   }
 
-  private load() {
-    return { count: this.storage.get<number>('count') ?? 0, tickets: { ...this.storage.get<Tickets>('tickets') } };
+  private load<T extends number | Tickets>(key: string, otherwise: T): T {
+    const saved = this.storage.get<T>(key) ?? otherwise;
+    return typeof saved === 'number' ? saved : Object.assign({}, saved); // a copy that can be changed
   }
 
-  private save(saved: { count?: number; tickets?: Tickets }) {
-    for (const [key, value] of Object.entries(saved)) this.storage.set(key, value);
+  private save(key: string, value: number | Tickets) {
+    this.storage.set(key, value);
   }
 
   get status(): ServerStatus {
