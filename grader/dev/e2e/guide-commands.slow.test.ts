@@ -156,6 +156,7 @@ describe('a student', () => {
     await run('npx lockstep hint 01 B');
     await startAndStop('npx lockstep debug 01', DEBUGGER);
     await startAndStop('npx lockstep play 01', ADDRESS);
+    await startAndStop('npx lockstep play 01 --faults', ADDRESS);
     await run('npx lockstep reset 01', /^2 .*Cannot ask for confirmation without a terminal/);
   });
 
@@ -437,6 +438,8 @@ describe('a contributor', () => {
   });
 
   test('measures', async () => {
+    await run('npm run pictures -- challenge', /^0 .*challenge\.png/);
+    await run('npm run pictures', /^0 .*preview\.png/);
     await run('npm run bench -- step');
     await run('npm run bench -- lines');
     await run('npm run bench');
