@@ -82,8 +82,8 @@ export class Placement {
       this.arrange(subject, box, formsFor(subject));
     }
     this.arrangedFor = inputs;
-    // Placing the envelopes may give a node a stack, which needs room too.
-    for (let round = 0; round < 3; round++) if (!this.settle(subject, box)) break;
+    // Placing the envelopes may give a node a stack, whose room may push out another envelope, and so on.
+    for (let round = 0; round < scene.nodes.length + 2; round++) if (!this.settle(subject, box)) break;
   }
 
   /** The messages for this node that have no envelope on the stage. */
