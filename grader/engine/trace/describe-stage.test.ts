@@ -18,8 +18,20 @@ const storageOf = (keys: Named<Json>, logs: Named<readonly Json[]> = {}): Storag
 });
 
 const nodeWith = (status: Json, durable: StorageView, more: Partial<NodeView> = {}): NodeView => ({
-  ...{ node: 's1', role: 'server', options: {}, isUp: true, boot: 1, status, durable, ...durable },
-  ...{ pages: new Map(), damage: [new Map(), new Map()], requests: [], outputs: [], sent: [], received: [] },
+  node: 's1',
+  role: 'server',
+  options: {},
+  isUp: true,
+  boot: 1,
+  status,
+  durable,
+  ...durable,
+  pages: new Map(),
+  damage: [new Map(), new Map()],
+  requests: [],
+  outputs: [],
+  sent: [],
+  received: [],
   ...more,
 });
 

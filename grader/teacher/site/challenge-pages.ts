@@ -60,7 +60,8 @@ function ownPage(site: Site, challenge: ListedChallenge, all: readonly ListedCha
 ${statementOf(challenge)}${playCommand(challenge, wordsIn.en)}<p class="turns">${turns.join('')}</p>`;
     return frame(site, { page, language: 'en' }, title, main);
   }
-  const [worker, graph] = [hrefOf(page, workerScript(origin.folder)), hrefOf(page, graphScript(origin.folder, id))];
+  const worker = hrefOf(page, workerScript(origin.folder));
+  const graph = hrefOf(page, graphScript(origin.folder, id));
   const fixKit = site.editor === undefined ? undefined : hrefOf(page, fixKitScript(origin.folder));
   const data: OwnPageData = { id, place, worker, graph, fixKit };
   const { build } = challenge;

@@ -89,7 +89,8 @@ describe('with three nodes on a laptop', () => {
   it('a reply does not appear under the pointer', () => {
     const first = placeEnvelopes([envelopeOf('ask', 's1', 's2')], around, new Map());
     const second = placeEnvelopes([envelopeOf('reply', 's2', 's1')], around, first);
-    const [ask, reply] = [...first.values(), ...second.values()].map(({ rect }) => rect);
+    const ask = first.get('ask')?.rect;
+    const reply = second.get('reply')?.rect;
     expect(ask && reply && collide(ask, reply)).toBe(false);
   });
 });

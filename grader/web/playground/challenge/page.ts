@@ -19,7 +19,8 @@ export type PagePlace = 'file' | 'challenges' | 'lab';
 export async function challengePage(lab: LoadedLab, id: string, place: PagePlace = 'file'): Promise<string> {
   const { challenges } = lab.playground.menu;
   const index = challenges.findIndex((it) => it.id === id);
-  const [text, next] = [challenges[index], challenges[index + 1]];
+  const text = challenges[index];
+  const next = challenges[index + 1];
   if (text === undefined) throw new CourseError(`This lab has no challenge called "${id}".`);
   const [workerCode, graph] = await Promise.all([labChallengesWorker(lab.manifest), graphFile(lab, id)]);
   const isServed = place !== 'file';

@@ -44,7 +44,8 @@ export function timeline(controller: Controller, state: ScreenState) {
 
 function track(controller: Controller, state: ScreenState) {
   const { last, shown } = state;
-  const [made, now] = [last.moves.length, shown.moves.length];
+  const made = last.moves.length;
+  const now = shown.moves.length;
   const columns = Math.max(made, last.fewestMoves, COLUMNS_MIN) + 1;
   const ids = last.nodes.map(({ id }) => id);
   const nameLength = Math.max(...ids.map(({ length }) => length));

@@ -212,7 +212,8 @@ export class ChallengeView implements Controller {
 
   /** A long game's timeline scrolls sideways. */
   private revealCurrentMove(): void {
-    const [window, column] = [this.find('.track-window'), this.find('.move-column.is-now')];
+    const window = this.find('.track-window');
+    const column = this.find('.move-column.is-now');
     if (window === null || column === null) return;
     const earliest = column.offsetLeft + 2 * column.offsetWidth - window.clientWidth;
     window.scrollLeft = Math.min(Math.max(window.scrollLeft, earliest), column.offsetLeft - column.offsetWidth);
