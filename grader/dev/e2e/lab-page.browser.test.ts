@@ -455,7 +455,9 @@ test('the site has no solution and no unreleased lab, and hidden tests only if t
   expect(textOf(built.files)).not.toContain('no answer yet'); // what the solution's client prints
   expect(textOf(built.files)).not.toContain(courseRoot);
   expect([...built.files.keys()].filter((path) => /^(assets\/)?labs\/0[1-489]/.test(path))).toEqual([]);
-  expect([...withoutEditor.keys()].filter((path) => /assets\/editor|judge\.js/.test(path))).toEqual([]);
+  // A challenge needs the compiler for its fix, but no editor and no judge.
+  const forFixes = ['compiler.js', 'esbuild.wasm.gz', 'fixer.js'].map((name) => `assets/editor/${name}`);
+  expect([...withoutEditor.keys()].filter((path) => /assets\/editor|judge\.js/.test(path)).sort()).toEqual(forFixes);
 
   for (const [path, content] of onlyPublic) files.set(path, content);
   onTestFinished(() => {
