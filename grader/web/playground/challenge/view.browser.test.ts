@@ -135,5 +135,7 @@ test('a phone shows each log at its server', async () => {
 
 test('a damaged state graph is reported', async () => {
   const { page } = await visit('00-warm-up', 'report-twice', LAPTOP, (text) => text.replaceAll('"H4sI', '"AAAA'));
-  expect(await page.getByText('The challenge did not load').innerText()).toContain('The error was');
+  const notice = page.getByText('The challenge did not load');
+  await notice.waitFor(); // the page hides its text for a moment, in case the game arrives
+  expect(await notice.innerText()).toContain('The error was');
 });
