@@ -2,6 +2,7 @@
  * Every challenge on the site is won and fixed with each input device, in Chromium and in Firefox. Puppeteer drives
  * both, because Playwright needs its own build of Firefox.
  */
+import { setTimeout } from 'node:timers/promises';
 import { type ElementHandle, launch, type Page } from 'puppeteer-core';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { coursePublisher } from '#dev/course-publisher';
@@ -34,6 +35,8 @@ const browsers = {
 };
 
 const TABS_MAX = 100;
+/** The stage ignores the second half of a double tap, and a script is fast enough to make one by accident. */
+const DOUBLE_TAP_MS = 500;
 
 /** Reaches the element with nothing but Tab and Shift+Tab. */
 async function tabTo(page: Page, element: ElementHandle): Promise<void> {
@@ -54,7 +57,10 @@ const devices = {
   mouse: { viewport: laptop, press: (_: Page, element: ElementHandle) => element.click() },
   touch: {
     viewport: { width: 390, height: 844, hasTouch: true },
-    press: (_: Page, element: ElementHandle) => element.tap(),
+    async press(_: Page, element: ElementHandle) {
+      await element.tap();
+      await setTimeout(DOUBLE_TAP_MS);
+    },
   },
   keyboard: {
     viewport: laptop,
