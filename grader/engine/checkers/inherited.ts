@@ -17,8 +17,7 @@ export function keptRules(prefix: string, from: string, about: Pick<Rule, 'sourc
     rule: `The ${what} of ${from} still hold.`,
   });
   return {
-    // The lab that introduced each step has shown which guarantee it protects.
-    safety: { ...kept('safety', 'safety rules'), class: 'safety', isGuarantee: true },
+    safety: { ...kept('safety', 'safety rules'), class: 'safety' },
     liveness: { ...kept('liveness', 'liveness rules'), class: 'liveness' },
     conventions: { ...kept('conventions', 'conventions'), class: 'convention' },
   };
@@ -30,16 +29,25 @@ export interface Inheritance extends Inherited {
   readonly goalOf: AnyProperty;
 }
 
-const groupOf = (rule: Rule): keyof KeptRules =>
-  rule.class === 'safety' || rule.class === 'liveness' ? rule.class : 'conventions';
+/** The groups that are judged separately: which rules belong to each, and the rule that stands for them. */
+function groupsOf({ safety, liveness, conventions }: KeptRules): { has: (rule: Rule) => boolean; own: Rule }[] {
+  const isStep = (rule: Rule) => rule.class === 'safety' && !rule.isGuarantee;
+  return [
+    { has: (rule) => isStep(rule) && !rule.capsOnlyWithHarm, own: safety },
+    { has: (rule) => isStep(rule) && rule.capsOnlyWithHarm === true, own: { ...safety, capsOnlyWithHarm: true } },
+    { has: (rule) => rule.class === 'safety' && !isStep(rule), own: { ...safety, isGuarantee: true } },
+    { has: (rule) => rule.class === 'liveness', own: liveness },
+    { has: (rule) => rule.class !== 'safety' && rule.class !== 'liveness', own: conventions },
+  ];
+}
 
 /**
- * Up to three properties, so that a harmless violation neither hides a serious one nor counts as one. For storms and
- * scenarios: a model check rejects them.
+ * One property for each group that has rules, so that a harmless violation neither hides a serious one nor counts as
+ * one. For storms and scenarios: a model check rejects them.
  */
 export const inherited = ({ kept, ...inheritance }: Inheritance): AnyProperty[] =>
-  Object.entries(kept).flatMap(([group, own]) => {
-    const properties = inheritance.properties.filter((it) => groupOf(it) === group);
+  groupsOf(kept).flatMap(({ has, own }) => {
+    const properties = inheritance.properties.filter(has);
     return properties.length === 0 ? [] : [combined(own, { ...inheritance, properties })];
   });
 

@@ -237,6 +237,10 @@ export const Counterexample = Type.Object(
     call: Type.Optional(Call),
     /** A sentence that names the test's unusual values, if the failure goes away with ordinary ones. */
     diagnosis: Type.Optional(Type.String()),
+    /** If the run shows the harm of a step: that rule's id, the event that violates it, and how. */
+    violatedStep: Type.Optional(
+      Type.Object({ id: Type.String(), event: Type.Integer(), because: Type.String() }, closed),
+    ),
     /** File name under .lockstep/ and its bytes (base64): replays on any machine. null for a property test. */
     transcript: nullable(Type.Object({ name: Type.String(), base64: Type.String() }, closed)),
   },

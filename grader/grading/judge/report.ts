@@ -17,6 +17,20 @@ export type Verdict = Static<typeof Verdict>;
 /** Why a rule is not established, or why the grader stopped the program (see `verdict.ts`); null for other verdicts. */
 const Why = nullable(oneOf(...reasons));
 
+/** A run among the program's own nodes in which a violated step is followed by a violated guarantee. */
+const Harm = Type.Object(
+  {
+    /** The guarantee, which is also one of the report's failures. */
+    id: Type.String(),
+    test: Type.String(),
+    because: Type.String(),
+    /** null unless the step's own counterexample is shown. Its `violatedStep` says where the step is violated. */
+    counterexample: nullable(Counterexample),
+  },
+  closed,
+);
+export type Harm = Static<typeof Harm>;
+
 /** One thing that went wrong, however many tests found it: a violated rule, an exception, or a Todo. */
 export const Failure = Type.Object(
   {
@@ -36,6 +50,8 @@ export const Failure = Type.Object(
     command: Type.Optional(Type.String()),
     /** null unless this failure is shown (`Asked.show`, `Asked.showsMore`). Shrinking takes longer than judging. */
     counterexample: nullable(Counterexample),
+    /** Only for a step of the protocol, and only if some run shows its harm. */
+    harm: Type.Optional(Harm),
   },
   closed,
 );
@@ -72,6 +88,11 @@ const Cap = Type.Object(
     /** The part whose tests found the cause, and the safety rule or the rule of the duty. */
     part: Type.String(),
     rule: nullable(Type.String()),
+    /**
+     * For `safety`: the guarantee that the program's own nodes violate, which is `rule` itself or follows its violation
+     * in one run. null: no run shows such harm. Absent in the reports of version 1.0.
+     */
+    harm: Type.Optional(nullable(Type.String())),
     /** For `gives-up`: what the program never does. In `part` itself, the rule's points come off the cap. */
     duty: Type.Optional(Type.String()),
   },
@@ -334,6 +355,8 @@ export const GradeReport = Type.Object(
     problems: Type.Array(Problem),
     /** Absent if there are none. `grade` and `watch` add them, except to an official run. They never affect points. */
     warnings: Type.Optional(Type.Array(Warning)),
+    /** How many runs were made in search of harm (`lab/harm.ts`). Absent if there was no search, as in a quick run. */
+    harmSearchRuns: Type.Optional(Type.Integer()),
     /** Most important first (`lab/importance.ts`). */
     failures: Type.Array(Failure),
     /** The parts that show no sign of work. Views do not present their failures as mistakes. */

@@ -79,7 +79,7 @@ function earlierProgram(
 /** Splits a variant's description into its title and the sentences with a fixed form. */
 function notesOf(
   description: string,
-): Pick<Variant, 'title' | 'alsoCosts' | 'leadsTo' | 'scores' | 'hasEscaped' | 'givesUp'> {
+): Pick<Variant, 'title' | 'alsoCosts' | 'leadsTo' | 'scores' | 'hasEscaped' | 'givesUp' | 'isSafe'> {
   let rest = description;
   const take = (form: RegExp) => {
     const found = form.exec(rest);
@@ -90,6 +90,7 @@ function notesOf(
   const [bound, points] = take(/ ?Scores: at (least|most) (\d+)\./) ?? [];
   const hasEscaped = take(/ ?Escaped a trial\./) !== undefined;
   const givesUp = take(/ ?Gives up\./) !== undefined;
+  const isSafe = take(/ ?Safe\./) !== undefined;
   const [title = '', alsoCosts] = rest.split(/ ?Also costs other points: /);
   return {
     title,
@@ -98,6 +99,7 @@ function notesOf(
     scores: bound === 'least' || bound === 'most' ? { bound, points: Number(points) } : undefined,
     hasEscaped,
     givesUp,
+    isSafe,
   };
 }
 

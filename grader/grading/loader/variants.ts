@@ -29,6 +29,8 @@ export interface Variant {
   readonly hasEscaped?: boolean;
   /** "Gives up.": it never does a duty of the part that `caughtBy` belongs to. */
   readonly givesUp?: boolean;
+  /** "Safe.": it violates a step that `capsOnlyWithHarm`, but can do no harm, so it must not be capped. */
+  readonly isSafe?: boolean;
   /** The alternative that the edits change (`=== ID of ALTERNATIVE breaks …`); undefined: the solution. */
   readonly of?: string | undefined;
   readonly edits: readonly Edit[];

@@ -19,6 +19,10 @@ export const isCostOrConvention = (rule: Pick<Rule, 'class'> | undefined): boole
 export const rulesById = (tests: readonly Test[]): ReadonlyMap<string, Rule> =>
   new Map(tests.flatMap((test) => rulesOf(test)).map((rule) => [rule.id, rule]));
 
+/** The lab that introduced the steps that such a rule stands for has shown which guarantees they protect. */
+const isInherited = (id: string, tests: readonly Test[]): boolean =>
+  tests.flatMap(rulesOf).some((rule) => rule.id === id && 'inherits' in rule);
+
 /** The problems that are visible without running a program. */
 export function weightProblems(manifest: Manifest, tests: readonly Test[], variants: readonly Variant[]): string[] {
   const rules = rulesById(tests);
@@ -32,14 +36,17 @@ export function weightProblems(manifest: Manifest, tests: readonly Test[], varia
     problems.push(`"${id}" is a cost or convention, so only one part may have points for it.`);
   for (const [id] of paid) {
     const rule = rules.get(id);
-    if (rule?.class !== 'safety' || rule.isGuarantee) continue;
+    if (rule?.class !== 'safety' || rule.isGuarantee || isInherited(id, tests)) continue;
+    if (rule.capsOnlyWithHarm && !variants.some(({ breaks, isSafe }) => breaks === id && isSafe))
+      problems.push(`"${id}" caps only with harm, but no variant shows that a safe design can violate it ("Safe.").`);
     if (!variants.some(({ breaks, leadsTo }) => breaks === id && leadsTo !== undefined))
       problems.push(
         `"${id}" is a safety rule, but no variant shows that violating it can break a guarantee ("Leads to: …").`,
       );
   }
+  const guarantees = tests.flatMap(rulesOf).flatMap(({ id, isGuarantee }) => (isGuarantee ? id : []));
   for (const { id, leadsTo } of variants)
-    if (leadsTo !== undefined && !rules.get(leadsTo.rule)?.isGuarantee)
+    if (leadsTo !== undefined && !guarantees.includes(leadsTo.rule))
       problems.push(`Variant "${id}" leads to "${leadsTo.rule}", which is not a guarantee.`);
   return problems;
 }

@@ -61,6 +61,7 @@ const ruleFields: Fields<Rule> = {
   id: text,
   class: oneOf(...ruleClasses),
   isGuarantee: optional(flag),
+  capsOnlyWithHarm: optional(flag),
   rule: described('the sentence that states the rule', text),
   source: described('a string that says where the rule comes from', text),
   cause: oneOrMore(cause),

@@ -11,6 +11,7 @@ import { Recorder } from '../../../engine/simulator/answers.ts';
 import type { Bounds } from '../../../engine/simulator/effects.ts';
 import { blind } from '../../../engine/simulator/observer.ts';
 import { compileProtocol } from '../../course/compile-protocol.ts';
+import { ourPeers } from '../../course/liberties.ts';
 import { choicesOf, makeWorld, type Run } from '../../course/make-world.ts';
 import { withOnly } from '../../course/rules-of.ts';
 import type { ModelCheck } from '../../course/suite.ts';
@@ -63,7 +64,9 @@ export function judgeModelCheck(
     ruleVerdicts: byRule(test.properties, ruleVerdict),
     explored: { exhausted, ...restricted, ...metrics },
     failures:
-      typeof counterexample === 'string' || counterexample === null ? [] : failuresOfSearch(explored, counterexample),
+      typeof counterexample === 'string' || counterexample === null
+        ? []
+        : failuresOfSearch(test, explored, counterexample),
   };
 }
 
@@ -87,10 +90,16 @@ function searchWithFallbacks(
 }
 
 /** `counterexample`: that of the exception or, if there is none, of the first violation. */
-function failuresOfSearch({ end, violated }: Explored, counterexample: Counterexample): TestFailure[] {
+function failuresOfSearch(
+  test: ModelCheck,
+  { end, violated }: Explored,
+  counterexample: Counterexample,
+): TestFailure[] {
+  const hasOurPeers = ourPeers(test.nodes, test.protocol).length > 0;
   const pathOf = (steps: readonly PathStep[]) => ({
     run: { seed: 0, choices: choicesOf(steps) },
     length: counterexample.nodes.length + steps.length, // every node boots first
+    ...(hasOurPeers && { hasOurPeers }),
   });
   return [
     ...(end.kind === 'threw' ? [{ ...nodeErrorFailure(end.nodeError), ...pathOf(end.steps) }] : []),

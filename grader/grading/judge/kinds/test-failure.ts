@@ -21,7 +21,13 @@ export interface Shown {
 export interface TestFailure extends Pick<Failure, 'id' | 'verdict' | 'because' | 'where'> {
   /** An index into `severities`. */
   readonly severity: number;
+  /** These two are those of the violated `Rule`. */
   readonly isGuarantee?: boolean | undefined;
+  readonly capsOnlyWithHarm?: boolean | undefined;
+  /** The test or the solution plays some peer in its run. Otherwise it happens among the program's own nodes. */
+  readonly hasOurPeers?: boolean;
+  /** For a guarantee: the ids of the steps that its run has violated by then. */
+  readonly afterSteps?: readonly string[];
   /** It is probably a symptom of something that went wrong earlier in the same run. */
   readonly isConsequence?: boolean | undefined;
   /**
@@ -54,14 +60,22 @@ export const severityOf = (kind: (typeof severities)[number]): number => severit
 /** Which failure it is, without the run that shows it. */
 export type FailureKind = Omit<TestFailure, 'length'>;
 
-export const ruleFailure = ({ id, class: kind, isGuarantee }: Rule, because: string): FailureKind => ({
+export const ruleFailure = (
+  { id, class: kind, isGuarantee, capsOnlyWithHarm }: Rule,
+  because: string,
+): FailureKind => ({
   id,
   verdict: 'violated',
   because,
   where: null,
   severity: severityOf(kind),
   isGuarantee,
+  capsOnlyWithHarm,
 });
+
+/** Whether the program's own nodes violate a guarantee, which is this safety rule or follows its violation. */
+export const showsHarmOf = (rule: string, { id, isGuarantee, hasOurPeers, afterSteps = [] }: FailureKind): boolean =>
+  isGuarantee === true && !hasOurPeers && (id === rule || afterSteps.includes(rule));
 
 /** Exceptions count as one if they come from the same line. */
 export function nodeErrorFailure({ kind, text, at }: NodeError): FailureKind {

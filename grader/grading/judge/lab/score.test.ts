@@ -147,7 +147,7 @@ describe('a safety violation', () => {
   test('caps its part and those that build on it, also indirectly, at half, rounded up', () => {
     const scored = score({ a1: { vote: wrong } });
     expect(scored.map(({ points }) => points)).toEqual([15, 20, 30, 8]);
-    expect(scored[3]?.cap).toEqual({ cause: 'safety', part: 'A', rule: 'vote', percent: 50, points: 8 });
+    expect(scored[3]?.cap).toEqual({ cause: 'safety', part: 'A', rule: 'vote', harm: null, percent: 50, points: 8 });
     expect(scored[0]?.properties.map(({ points }) => points)).toEqual([0, 20, 4, 0]);
   });
 

@@ -4,15 +4,16 @@
  * 1. A rule earns all of its points or none. Some test of its part must establish it, and none may find a violation.
  * 2. A part never loses points for what the tests of a later part find. If only those find a violation, the rule's
  *    points are charged to the later part instead.
- * 3. A safety violation caps its part, and every part that builds on it. An exception caps only its own part. So do
- *    runs that do not end, and they cap just one of the parts that run the same code (`chargedForEndless`).
+ * 3. A safety violation caps its part, and every part that builds on it, unless it `capsOnlyWithHarm` and no run shows
+ *    any. An exception caps only its own part. So do runs that do not end, and they cap just one of the parts that run
+ *    the same code (`chargedForEndless`).
  * 4. A part that gives up on a duty is capped like an unsafe one, and then loses the points of the duty's rule. Doing
  *    nothing is the easiest way to be safe, so it has to earn less than an attempt with a rare bug.
  */
 import type { Duty, Manifest } from '../../course/manifest.ts';
 import { basesOf, establishes, partOf, rulesOf } from '../../course/rules-of.ts';
 import { filesOf, type Rule, type Test } from '../../course/suite.ts';
-import { severityOf, type TestFailure } from '../kinds/test-failure.ts';
+import { severityOf, showsHarmOf, type TestFailure } from '../kinds/test-failure.ts';
 import type { GradeReport, PartResult, PropertyResult, TestResult } from '../report.ts';
 import { isCutOff, notRun, onOneRule, type RuleVerdict } from '../verdict.ts';
 import type { Batch } from './lab-job.ts';
@@ -146,7 +147,7 @@ function abandonedDuty(grading: Grading, part: Part): Duty | undefined {
 const isNotDone = ({ verdict, why }: RuleVerdict): boolean =>
   verdict === 'violated' || verdict === 'threw' || why === 'script-unfinished' || why === 'never-happened';
 
-/** A safety violation comes first, because it also caps other parts. Of these, a guarantee explains it best. */
+/** A safety violation comes first, because it also caps other parts. Of these, harm explains it best. */
 function causeOfCap(
   grading: Grading,
   part: string,
@@ -155,14 +156,34 @@ function causeOfCap(
 ): Omit<Cap, 'percent' | 'points'> | undefined {
   const inherited = bases.find(({ cap }) => isInherited(cap))?.cap;
   if (inherited) return inherited;
-  const unsafe = rules.filter((rule) => rule.class === 'safety' && isViolated(rule));
-  const rule = unsafe.find(({ id }) => ruleOf(grading, id).isGuarantee) ?? unsafe[0];
-  if (rule !== undefined) return { cause: 'safety', part, rule: rule.id };
+  const unsafe = rules
+    .filter((rule) => rule.class === 'safety' && isViolated(rule))
+    .map(({ id }) => ({ rule: id, harm: harmOf(grading.judged, id)?.id ?? null }))
+    .filter(({ rule, harm }) => harm !== null || !needsHarm(grading, part, rule));
+  const clearest =
+    unsafe.find(({ rule, harm }) => harm === rule) ??
+    unsafe.find(({ harm }) => harm !== null) ??
+    unsafe.find(({ rule }) => ruleOf(grading, rule).isGuarantee) ??
+    unsafe[0];
+  if (clearest !== undefined) return { cause: 'safety', part, ...clearest };
   const results = grading.judged.flatMap(({ result }) => (result.part === part ? [result] : []));
   if (results.some(({ verdict }) => verdict === 'threw')) return { cause: 'exception', part, rule: null };
   // A stop keeps the tests of other parts from running, so without a cap in each it would hide their bugs for free.
   const isStopped = results.some(({ verdict }) => verdict === 'stopped');
   return isStopped || grading.endless.includes(part) ? { cause: 'endless', part, rule: null } : undefined;
+}
+
+/** A failure that shows the harm of violating this safety rule, in a test of any part. */
+export const harmOf = (judged: readonly JudgedTest[], rule: string): TestFailure | undefined =>
+  judged.flatMap(({ failures }) => failures).find((failure) => showsHarmOf(rule, failure));
+
+/** Whether all violations of the rule that count against this part cap it only with harm. */
+function needsHarm({ manifest, judged }: Grading, part: string, rule: string): boolean {
+  const violations = judged
+    .filter(({ result }) => result.part === part || partOf(rule, result, manifest) === part)
+    .filter(({ result }) => indexOfPart(manifest, result.part) <= indexOfPart(manifest, part))
+    .flatMap(({ failures }) => failures.filter(({ id }) => id === rule));
+  return violations.length > 0 && violations.every(({ capsOnlyWithHarm }) => capsOnlyWithHarm);
 }
 
 const didNotEnd = ({ verdict, why }: Pick<TestResult, 'verdict' | 'why'>): boolean =>

@@ -3,6 +3,7 @@ import { wrongResult } from '../../../engine/base/results.ts';
 import type { AnyProperty } from '../../../engine/checkers/property.ts';
 import { judgesStuckRuns, needsWholeRun } from '../../../engine/checkers/when-judged.ts';
 import type { Outcome } from '../../../engine/simulator/world-state.ts';
+import { ourPeers } from '../../course/liberties.ts';
 import type { WorldTest } from '../../course/make-world.ts';
 import type { Metric } from '../../course/suite.ts';
 import { type Judged, propertiesOf } from './judge-run.ts';
@@ -14,6 +15,8 @@ export interface RunSummary extends Omit<Judged, 'world' | 'folds'> {
   readonly messages: number;
   readonly deliveries: number;
   readonly faults: number;
+  /** See `TestFailure`. */
+  readonly hasOurPeers: boolean;
   /** The properties that the run put to the test, and that held. */
   readonly held: readonly AnyProperty[];
   /** The value of each metric of a statistical test, if the run produced one. */
@@ -29,7 +32,9 @@ export function summaryOf(test: WorldTest, judged: Judged): RunSummary {
   const metrics = isStatistical ? test.metrics.map((metric) => measure(metric, folds.stateOf())) : [];
   const state = isStatistical && test.table ? folds.stateOf() : undefined;
   const held = heldIn(test, judged);
-  return { ending, violations, undecided, events, outcome, end, messages, deliveries, faults, held, metrics, state };
+  const hasOurPeers = ourPeers(world.setup.plan.nodes, test.protocol).length > 0;
+  const counts = { events, end, messages, deliveries, faults };
+  return { ending, violations, undecided, outcome, ...counts, hasOurPeers, held, metrics, state };
 }
 
 function measure({ of, unit }: Metric, state: unknown): number | undefined {

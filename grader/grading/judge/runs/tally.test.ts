@@ -43,7 +43,7 @@ function tallied(...runs: (readonly (AnyProperty | typeof THROWS | typeof UNDECI
       violations,
       events: happenings.length,
       undecided: new Map(happenings.includes(UNDECIDED) ? [[own, 'It ran out of steps.']] : []),
-      world: { outcome: thrown || { kind: 'finished' } },
+      world: { outcome: thrown || { kind: 'finished' }, setup: { plan: { nodes: [] } } },
       folds: { reached: () => true },
     };
     tally.add({ seed, choices: [] }, summaryOf(storm, judged as unknown as Judged));

@@ -39,7 +39,7 @@ export class Tally {
   skipped = 0;
   /** Runs that finished, so that liveness was judged. */
   ended = 0;
-  /** For each id, the clearest runs first. Ties go to the earlier run. */
+  /** By `keyOf`, the clearest runs first. Ties go to the earlier run. */
   private readonly failing = new Map<string, TestFailure[]>();
   /** For each id, how many runs have that failure. */
   private readonly counts = new Map<string, number>();
@@ -87,8 +87,9 @@ export class Tally {
     if (failures.length > 0) this.failed++;
     for (const id of new Set(failures.map((it) => it.id))) this.counts.set(id, (this.counts.get(id) ?? 0) + 1);
     for (const failure of failures) {
-      const runs = [...(this.failing.get(failure.id) ?? []), { ...failure, run }];
-      this.failing.set(failure.id, runs.sort(byClarity).slice(0, RUNS_MAX));
+      const key = keyOf(failure);
+      const runs = [...(this.failing.get(key) ?? []), { ...failure, run }];
+      this.failing.set(key, runs.sort(byClarity).slice(0, RUNS_MAX));
     }
     return failures;
   }
@@ -116,7 +117,7 @@ export class Tally {
   }
 
   /** How the run fails. Remarks do not count. */
-  private failuresOf({ ending, violations, events }: RunSummary): TestFailure[] {
+  private failuresOf({ ending, violations, events, hasOurPeers }: RunSummary): TestFailure[] {
     const found = violations.flatMap((violation): TestFailure | [] => {
       const rule = this.ruleOf(violation);
       if (rule === undefined || this.scoring.isRemark(rule.id)) return [];
@@ -125,7 +126,13 @@ export class Tally {
       return { ...ruleFailure(rule, violation.because), length: eventOf(violation.found) + 1, isStuckEarly };
     });
     if (ending.kind === 'node-error') found.push({ ...nodeErrorFailure(ending.nodeError), length: events });
-    return found.map((failure) => {
+    return found.map((plain) => {
+      const steps = plain.isGuarantee ? found.filter((it) => isStep(it) && it.length <= plain.length) : [];
+      const failure = {
+        ...plain,
+        ...(hasOurPeers && { hasOurPeers }),
+        ...(steps.length > 0 && { afterSteps: steps.map(({ id }) => id) }),
+      };
       // After a safety violation, even an exception may be only a symptom.
       const least = Math.max(failure.severity, severityOf('safety'));
       const isConsequence = found.some(({ length, severity }) => length < failure.length && severity <= least);
@@ -169,6 +176,12 @@ export class Tally {
     });
   }
 }
+
+const isStep = ({ severity, isGuarantee }: TestFailure): boolean => severity === severityOf('safety') && !isGuarantee;
+
+/** Failures with one id may still differ in what they mean for a cap, so none of these kinds may displace another. */
+const keyOf = ({ id, isGuarantee = false, capsOnlyWithHarm = false, hasOurPeers = false }: TestFailure): string =>
+  [id, isGuarantee, capsOnlyWithHarm, hasOurPeers].join();
 
 /** For `TestFailure.follows`. A handler's effects are applied before it throws. */
 function mayExplain(cause: TestFailure, failure: TestFailure): boolean {
