@@ -11,9 +11,8 @@ import { allTests, type Rule, type Test } from '../../grading/course/suite.ts';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
 import { loadDomain, loadSuite } from '../../grading/loader/load-suite.ts';
 import { shortLab } from '../../views/reports/commands.ts';
-import { pointsTable } from './points-table.ts';
-
-const WIDTH = 120;
+import { pointsTable, safetyKindsOf } from './points-table.ts';
+import { wrapped } from './wrapped.ts';
 
 /** A rule's heading, and the quote that follows it, if there is one yet. */
 const ruleHeading = /^### `([^`\n]+)`[ \t]*(?:\n+|$)((?:>.*(?:\n+|$))*)/gm;
@@ -78,9 +77,16 @@ function quoteOf(id: string, manifest: Manifest, tests: readonly Test[]): string
     return `${amount} ${part.bonus ? 'bonus ' : ''}point${amount === 1 ? '' : 's'} in part ${part.id}`;
   });
   const sources = new Set(versions.map(({ source }) => source).filter((source) => source !== 'the handout'));
-  const about = [`**${rule.class}**`, points.join(', '), ...sources].filter((it) => it !== '').join(' · ');
+  const about = [classWords(rule, tests), points.join(', '), ...sources].filter((it) => it !== '').join(' · ');
   const paragraphs = [rule.rule, ...inheritedLists(versions, manifest.id)].map(blockquote);
   return [...paragraphs, ...libertyList(id, tests), blockquote(about)].join('\n>\n');
+}
+
+/** "**safety**: a guarantee" */
+function classWords(rule: Rule, tests: readonly Test[]): string {
+  const kinds = safetyKindsOf(rule.id, tests);
+  const words = kinds.map((kind) => (kinds.length === 1 ? kind : `partly ${kind}`)).join(', ');
+  return `**${rule.class}**${words === '' ? '' : `: ${words}`}`;
 }
 
 /** One sentence for each lab that states some of the inherited rules, with links to their sections. */
@@ -104,14 +110,4 @@ function libertyList(id: string, tests: readonly Test[]): string[] {
   return [blockquote(introduction), [...all].map((does) => blockquote(`- ${does}`)).join('\n')];
 }
 
-function blockquote(paragraph: string): string {
-  const lines = ['>'];
-  for (const word of paragraph.split(' ')) {
-    // At the start of a line, these would begin a list, a heading or a nested quote, so they take a word along.
-    const line = lines.pop() ?? '>';
-    const cut = /^([-+*>#]|\d+[.)])$/.test(word) ? line.lastIndexOf(' ') : line.length;
-    if (line.length + 1 + word.length <= WIDTH) lines.push(`${line} ${word}`);
-    else lines.push(line.slice(0, cut), `>${line.slice(cut)} ${word}`);
-  }
-  return lines.join('\n');
-}
+const blockquote = (paragraph: string): string => wrapped(paragraph, '> ');
