@@ -159,7 +159,8 @@ async function checkSafeAndLive({ manifest, tests, caught, grade, isFull, say }:
     if (serious.length > 0) fail(`it should be safe and live, but it violates ${names(serious)}`);
     else if (points < limits.safeAndLive)
       fail(`it is safe and live, but scores ${points} (it needs ${limits.safeAndLive})`);
-    if (charged.length > 1) fail(`one habit is charged more than once: ${names(charged)}`);
+    if (charged.length > 1 && variant.alsoCosts === undefined)
+      fail(`one habit is charged more than once: ${names(charged)}`);
   }
   if (scores.length > 0)
     say(true, `points: ${scores.length} safe and live variants score at least ${Math.min(...scores)}`);

@@ -167,7 +167,7 @@ function inputsOf(manifest: Manifest): Map<string, string> {
   const lab = manifest.id;
   const { variants, alternatives } = loadVariants(lab);
   const steps = loadStepEdits(lab);
-  const claims = variants.map(({ title, source, alsoCosts, edits, ...claimed }) => claimed);
+  const claims = variants.map(({ title, source, edits, ...claimed }) => claimed);
   const files = new Map([
     ['steps', JSON.stringify([steps, loadMistakes(lab)])],
     ['key', cacheKeyOf(manifest)],

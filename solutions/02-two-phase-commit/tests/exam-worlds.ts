@@ -21,7 +21,7 @@ const timeoutsOnlyAt = (nodes: readonly NodeId[]) =>
     when: (isOver: boolean) => isOver,
   });
 
-/** `trueBalances` catches an overdraft only at the vote, where it relies on the rule about locks. */
+/** The only part of `trueBalances` that the exam states. */
 const noOverdraft = property<null>({
   id: 'no-overdraft',
   class: 'safety',

@@ -12,17 +12,7 @@ import {
   votesAfterRefusing,
 } from '../causes/atomic-commit.ts';
 import type { CommitTypes } from '../protocol.ts';
-import {
-  type AboutTx,
-  type ByNode,
-  type ByTx,
-  commitIn,
-  coordinatorIn,
-  done,
-  newsIn,
-  type Tx,
-  type Work,
-} from './ledger.ts';
+import { type AboutTx, type ByNode, type ByTx, coordinatorIn, done, newsIn, type Tx, type Work } from './ledger.ts';
 
 const { property } = typed<CommitTypes>();
 
@@ -150,25 +140,28 @@ interface AllYes {
   readonly begun: ByTx<{ readonly work: Work; readonly ref: Ref }>;
   /** Participants that have voted yes or read-only. */
   readonly voted: ByTx<{ [node: NodeId]: true }>;
+  /** Such votes that do not count, because the participant had been told to refuse. */
+  readonly despiteRefusal: ByTx<{ [node: NodeId]: { readonly vote: Vote; readonly ref: Ref } }>;
   /** A participant that is prepared can no longer refuse, even if a crash has cut off its vote. */
   readonly prepared: ByNode<true>;
   /** By participant: transactions it was told to refuse, since its last crash, before it voted yes. */
-  readonly refused: ByNode<Ref>;
+  readonly refused: ByNode<true>;
   exercised: boolean;
 }
 
 const votesDespiteRefusal = violationKind(
-  ({ node, tx, vote }: AboutTx & { vote: Vote }) =>
-    `${node} votes ${vote} on ${showName(tx)}, which it was told to refuse.`,
+  ({ node, tx, vote, committer }: AboutTx & { vote: Vote; committer: NodeId }) =>
+    `${node} votes ${vote} on ${showName(tx)}, which it was told to refuse, and ${committer} commits it.`,
 );
 
+/** Only decisions are judged: a wrong vote or announcement does no harm until some process acts on it. */
 export const ac3AllVotedYes = property<AllYes>({
   id: 'ac3-all-voted-yes',
   class: 'safety',
   isGuarantee: true,
   rule:
-    'A transaction is committed only if all its participants voted yes or read-only. ' +
-    'A participant that is told to refuse before it has voted votes no.',
+    'A transaction is committed only if all its participants voted yes or read-only, ' +
+    'and none of them was told to refuse it before it voted.',
   source: `${book}, AC3`,
   cause: [
     causeOf(votesDespiteRefusal, 'The refusal is not remembered, or is not checked before the vote.'),
@@ -179,12 +172,12 @@ export const ac3AllVotedYes = property<AllYes>({
   kind: 'always',
   goal: 'a transaction with two or more participants is committed',
   exercised: ({ exercised }) => exercised,
-  initial: () => ({ begun: {}, voted: {}, prepared: {}, refused: {}, exercised: false }),
+  initial: () => ({ begun: {}, voted: {}, despiteRefusal: {}, prepared: {}, refused: {}, exercised: false }),
   on: {
     request(state, fact) {
       const { node, ref, request } = fact;
       if (request.type === 'begin') entry(state.begun, request.tx, { work: request.work, ref });
-      else if (!own(state.prepared[node], request.tx)) entry(entry(state.refused, node, {}), request.tx, ref);
+      else if (!own(state.prepared[node], request.tx)) entry(entry(state.refused, node, {}), request.tx, true);
       return state;
     },
     status(state, fact) {
@@ -198,36 +191,34 @@ export const ac3AllVotedYes = property<AllYes>({
     },
     send(state, fact) {
       const { node, ref, message } = fact;
-      if (message.type !== 'vote') return commits(state, node, commitIn(message), ref);
+      if (message.type !== 'vote' || message.vote === 'no') return state;
       const { tx, vote } = message;
-      if (vote === 'no') return state;
-      const refused = own(state.refused[node], tx);
-      if (refused !== undefined && !own(state.voted, tx)?.[node])
-        return new Violation(
-          { facts: [refused, ref], subject: { kind: 'send', path: ['vote'], expected: { is: 'no' } } },
-          votesDespiteRefusal({ node, tx, vote }),
-        );
-      entry(state.voted, tx, {})[node] = true;
+      if (own(state.refused[node], tx) === undefined) entry(state.voted, tx, {})[node] = true;
+      else entry(entry(state.despiteRefusal, tx, {}), node, { vote, ref });
       return state;
     },
-    output(state, fact) {
-      const { tx, outcome } = fact.value;
-      return commits(state, fact.node, outcome === 'commit' ? tx : undefined, fact.ref);
-    },
+    output: (state, { node, value, ref }) => (value.outcome === 'commit' ? commits(state, node, value.tx, ref) : state),
   },
 });
 
-function commits(state: AllYes, node: NodeId, tx: Tx | undefined, ref: Ref): AllYes | Violation {
-  if (tx === undefined) return state;
+function commits(state: AllYes, node: NodeId, tx: Tx, ref: Ref): AllYes | Violation {
   const begun = own(state.begun, tx);
   if (begun === undefined)
     return new Violation({ facts: [ref] }, `${node} says that ${showName(tx)} is committed, but it was never begun.`);
   const participants = Object.keys(begun.work);
-  const missing = participants.filter((participant) => !own(state.voted, tx)?.[participant]).join(' and ');
-  if (missing !== '')
+  const missing = participants.filter((participant) => !own(state.voted, tx)?.[participant]);
+  for (const participant of missing) {
+    const wrong = own(state.despiteRefusal, tx)?.[participant];
+    if (wrong === undefined) continue;
+    return new Violation(
+      { facts: [wrong.ref, ref], subject: { kind: 'send', in: wrong.ref, path: ['vote'], expected: { is: 'no' } } },
+      votesDespiteRefusal({ node: participant, tx, vote: wrong.vote, committer: node }),
+    );
+  }
+  if (missing.length > 0)
     return new Violation(
       { facts: [begun.ref, ref] },
-      `${node} says that ${showName(tx)} is committed, but ${missing} never voted yes.`,
+      `${node} says that ${showName(tx)} is committed, but ${missing.join(' and ')} never voted yes.`,
     );
   if (participants.length > 1) state.exercised = true;
   return state;

@@ -17,11 +17,12 @@ import {
   Violation,
   violationKind,
 } from '#course';
-import type { Balances, CommitMessage, Op, Vote } from '../../messages.ts';
+import type { Balances, CommitMessage, Op } from '../../messages.ts';
 import { wrongBalance } from '../causes/bank.ts';
 import type { CommitTypes } from '../protocol.ts';
 import {
   type AboutAccount,
+  type AboutTx,
   type ByNode,
   type ByTx,
   coordinatorIn,
@@ -36,6 +37,22 @@ import {
 
 const { property } = typed<CommitTypes>();
 
+interface Misread {
+  readonly node: NodeId;
+  readonly account: string;
+  readonly value: number;
+  /** Absent if the transaction does not read that account. */
+  readonly due?: number;
+  readonly ref: Ref;
+}
+
+/** An add that takes its account below 0. */
+interface Overdraft {
+  readonly account: string;
+  readonly amount: number;
+  readonly balance: number;
+}
+
 interface Ledger {
   readonly work: ByTx<Work>;
   /** By participant: the transactions that it reports as committed. */
@@ -45,20 +62,23 @@ interface Ledger {
   readonly due: { readonly [node: NodeId]: Balances };
   /** The correct balances at the time of the latest status. */
   readonly balances: { [node: NodeId]: Balances };
-  /** Every value that a vote has reported. A second vote may repeat the first one's values, or read again. */
+  /** Every correct value that a vote has reported. A second vote may repeat the first one's values, or read again. */
   readonly voted: ByTx<{ [account: string]: number[] }>;
+  /** The wrong values. Like a yes without funds, they do no harm unless the coordinator counts that vote. */
+  readonly misread: ByTx<Misread[]>;
+  /** By participant: its first yes to work that would have overdrawn an account at that time. */
+  readonly unfunded: ByNode<Ref>;
   readonly coordinator: NodeId;
   exercised: boolean;
 }
 
 const overdraws = violationKind(
-  ({ node, tx, account, vote, amount, balance }: AboutAccount & { vote: Vote; amount: number; balance: number }) =>
-    `${node} votes ${vote} on ${showName(tx)}, which adds ${amount} to ${showName(account)} ` +
-    `when its balance is ${balance}.`,
+  ({ node, tx, account, amount, balance }: AboutTx & Overdraft & { wasFunded: boolean }) =>
+    `${node} commits ${showName(tx)}, which adds ${amount} to ${showName(account)} when its balance is ${balance}.`,
 );
 const votesWrongRead = violationKind(
   ({ node, tx, account, value, due }: AboutAccount & { value: number; due: number | undefined }) =>
-    `${node} votes on ${showName(tx)} and reports ${value} for ${showName(account)}, ` +
+    `${showName(tx)} is committed with the ${value} that ${node} read in ${showName(account)}, ` +
     `but the committed work and the earlier ops of ${showName(tx)} give ${due ?? 'no read of that account'}.`,
 );
 const inventsRead = violationKind(
@@ -94,7 +114,11 @@ export const trueBalances = property<Ledger>({
     'committed there, and is never below 0.',
   source: 'Lampson & Sturgis 1979, §7: intentions are carried out when the transaction is committed, all of them, once',
   cause: [
-    causeOf(overdraws, 'Each add must be checked against the balance that the earlier ops of the transaction leave.'),
+    causeOf(overdraws, (_, { wasFunded }) =>
+      wasFunded
+        ? 'The funds were there at the vote. A lock must keep other transactions from spending them until the decision.'
+        : 'Each add must be checked against the balance that the earlier ops of the transaction leave.',
+    ),
     causeOf(
       votesWrongRead,
       'A read must see the balance at its own place among the ops: after the earlier ones, before the later.',
@@ -113,6 +137,8 @@ export const trueBalances = property<Ledger>({
     due: openingIn(context),
     balances: openingIn(context),
     voted: {},
+    misread: {},
+    unfunded: {},
     coordinator: coordinatorIn(context),
     exercised: false,
   }),
@@ -120,22 +146,13 @@ export const trueBalances = property<Ledger>({
     request: learnWork,
     send(state, fact) {
       const { message } = fact;
-      return message.type === 'vote' ? voted(state, fact.node, message, fact.ref) : state;
+      return message.type === 'vote' ? noteVote(state, fact.node, message, fact.ref) : state;
     },
     output(state, fact) {
       const { node, ref } = fact;
       const { tx, outcome, read }: Loose<CommitTypes['output']> = fact.value;
-      if (outcome === 'commit') commit(state, node, tx, ref);
-      if (node !== state.coordinator) return state;
-      for (const [account, value] of Object.entries(read ?? {})) {
-        const oneOf = own(own(state.voted, tx), account);
-        if (oneOf?.includes(value)) continue;
-        return new Violation(
-          { facts: [ref], subject: { kind: 'output', path: ['read', account], ...(oneOf && { expected: { oneOf } }) } },
-          inventsRead({ node, tx, account, value }),
-        );
-      }
-      return state;
+      if (node === state.coordinator) return wrongRead(state, tx, read ?? {}, ref) ?? state;
+      return (outcome === 'commit' ? commit(state, node, tx, ref) : undefined) ?? state;
     },
     status: shown,
   },
@@ -147,9 +164,63 @@ function book(balances: Balances, ops: readonly Op[], sign: 1 | -1): void {
     if (op.type === 'add') balances[op.account] = (own(balances, op.account) ?? 0) + sign * op.amount;
 }
 
-function commit({ committed, due, work }: Ledger, node: NodeId, tx: Tx, ref: Ref): void {
-  if (own(committed[node], tx) === undefined) book(due[node] ?? {}, opsOf(work, tx, node), 1);
+/** What the reads return if the ops are executed on these balances, and the first add that overdraws. */
+function execute(
+  before: Balances,
+  ops: readonly Op[],
+): { read: Map<string, number>; overdraft: Overdraft | undefined } {
+  const changed: Balances = {};
+  const read = new Map<string, number>();
+  let overdraft: Overdraft | undefined;
+  for (const op of ops) {
+    const { account } = op;
+    const balance = own(changed, account) ?? own(before, account) ?? 0;
+    if (op.type === 'read') read.set(account, balance);
+    else {
+      changed[account] = balance + op.amount;
+      if (balance + op.amount < 0) overdraft ??= { account, amount: op.amount, balance };
+    }
+  }
+  return { read, overdraft };
+}
+
+/** Books the transaction, unless the participant has committed it before. */
+function commit({ committed, due, work, unfunded }: Ledger, node: NodeId, tx: Tx, ref: Ref): Violation | undefined {
+  if (own(committed[node], tx) !== undefined) return undefined;
+  const balances = due[node] ?? {};
+  const ops = opsOf(work, tx, node);
+  const { overdraft } = execute(balances, ops);
+  book(balances, ops, 1);
   entry(entry(committed, node, {}), tx, ref);
+  if (overdraft === undefined) return undefined;
+  const vote = own(unfunded[node], tx);
+  return new Violation(
+    vote === undefined
+      ? { facts: [ref] }
+      : { facts: [vote, ref], subject: { kind: 'send', in: vote, path: ['vote'], expected: { is: 'no' } } },
+    overdraws({ node, tx, ...overdraft, wasFunded: vote === undefined }),
+  );
+}
+
+/** Judges the results that the coordinator gives to the application. */
+function wrongRead({ voted, misread, coordinator }: Ledger, tx: Tx, read: Balances, ref: Ref): Violation | undefined {
+  for (const [account, value] of Object.entries(read)) {
+    const oneOf = own(own(voted, tx), account);
+    if (oneOf?.includes(value)) continue;
+    const vote = own(misread, tx)?.find((it) => it.account === account && it.value === value);
+    if (vote === undefined)
+      return new Violation(
+        { facts: [ref], subject: { kind: 'output', path: ['read', account], ...(oneOf && { expected: { oneOf } }) } },
+        inventsRead({ node: coordinator, tx, account, value }),
+      );
+    const { node, due } = vote;
+    const field = { path: ['read', account], ...(due !== undefined && { expected: { is: due } }) };
+    return new Violation(
+      { facts: [vote.ref, ref], subject: { kind: 'send', in: vote.ref, ...field } },
+      votesWrongRead({ node, tx, account, value, due }),
+    );
+  }
+  return undefined;
 }
 
 function shown(state: Ledger, fact: Facts<CommitTypes>['status']): Ledger | Violation {
@@ -157,7 +228,10 @@ function shown(state: Ledger, fact: Facts<CommitTypes>['status']): Ledger | Viol
   const { tx, balances } = after;
   if (tx === undefined || balances === undefined) return state; // the coordinator's
   const committed = entry(state.committed, node, {});
-  for (const [id, word] of newsIn(fact)) if (word === 'committed') commit(state, node, id, ref);
+  for (const [id, word] of newsIn(fact)) {
+    const overdrawn = word === 'committed' ? commit(state, node, id, ref) : undefined;
+    if (overdrawn !== undefined) return overdrawn;
+  }
   // If a crash lost a lazy outcome, the transaction may be prepared again, with its work not yet applied.
   const expected = { ...state.due[node] };
   for (const [id, word] of newsIn(fact))
@@ -189,32 +263,15 @@ function shown(state: Ledger, fact: Facts<CommitTypes>['status']): Ledger | Viol
 
 type VoteMessage = Extract<CommitMessage, { type: 'vote' }>;
 
-function voted(state: Ledger, node: NodeId, { tx, vote, read }: VoteMessage, ref: Ref): Ledger | Violation {
-  const balances: Balances = {}; // of the accounts that the transaction has added to so far
-  const now = new Map<string, number>(); // what each read returns now, after the transaction's earlier ops
-  for (const op of opsOf(state.work, tx, node)) {
-    const balance = own(balances, op.account) ?? own(state.balances[node], op.account) ?? 0;
-    if (op.type === 'read') now.set(op.account, balance);
-    else balances[op.account] = balance + op.amount;
-    if (vote === 'no' || op.type === 'read' || balance + op.amount >= 0) continue;
-    return new Violation(
-      { facts: [ref], subject: { kind: 'send', path: ['vote'], expected: { is: 'no' } } },
-      overdraws({ node, tx, account: op.account, vote, amount: op.amount, balance }),
-    );
-  }
+function noteVote(state: Ledger, node: NodeId, { tx, vote, read }: VoteMessage, ref: Ref): Ledger {
+  const correct = execute(state.balances[node] ?? {}, opsOf(state.work, tx, node));
+  if (vote !== 'no' && correct.overdraft !== undefined) entry(entry(state.unfunded, node, {}), tx, ref);
   for (const [account, value] of Object.entries(read)) {
-    const values = entry(entry(state.voted, tx, {}), account, []);
-    if (values.includes(value)) continue;
-    const due = now.get(account);
-    if (value !== due && !isPlayed(node))
-      return new Violation(
-        {
-          facts: [ref],
-          subject: { kind: 'send', path: ['read', account], ...(due !== undefined && { expected: { is: due } }) },
-        },
-        votesWrongRead({ node, tx, account, value, due }),
-      );
-    values.push(value);
+    if (own(own(state.voted, tx), account)?.includes(value)) continue;
+    const due = correct.read.get(account);
+    if (value === due || isPlayed(node)) entry(entry(state.voted, tx, {}), account, []).push(value);
+    else if (!own(state.misread, tx)?.some((it) => it.account === account && it.value === value))
+      entry(state.misread, tx, []).push({ node, account, value, ...(due !== undefined && { due }), ref });
   }
   return state;
 }

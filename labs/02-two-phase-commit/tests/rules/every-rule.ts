@@ -24,7 +24,7 @@ export const stableRules: readonly AnyProperty[] = [
   cleanedUpInTime,
 ];
 
-/** Parts B and C: what two-phase commit promises its users. */
+/** Parts B and C: what two-phase commit promises its users, and the locks that keep it true. */
 export const guarantees: readonly AnyProperty[] = [
   ac1Agreement,
   ac2NoReversal,

@@ -104,7 +104,24 @@ export function newsIn(fact: Facts<CommitTypes>['status']): News {
 
 export const done = (outcome: Outcome): string => (outcome === 'commit' ? 'committed' : 'aborted');
 
-export interface YesVotes {
+export interface Decisions {
+  /** Transactions that the participant has decided, even if a crash has made it forget that. */
+  readonly closed: ByNode<true>;
+}
+
+/**
+ * Whether the participant votes on a transaction that it has already decided. Only `same-vote-again` judges such a
+ * vote. The coordinator no longer counts it, unless the decision was a refusal, and then a commit violates AC1.
+ */
+export const isLateVote = ({ closed }: Decisions, node: NodeId, tx: Tx): boolean => own(closed[node], tx) === true;
+
+/** For folds that ask `isLateVote`. */
+export function learnDecision<S extends Decisions>(state: S, { node, value }: Facts<CommitTypes>['output']): S {
+  if (value.type === 'decided') entry(entry(state.closed, node, {}), value.tx, true);
+  return state;
+}
+
+export interface YesVotes extends Decisions {
   /** Transactions that the participant has voted yes on and has not decided. */
   readonly open: ByNode<Ref>;
 }
@@ -113,16 +130,21 @@ export interface YesVotes {
 export const yesVotes = {
   send<S extends YesVotes>(state: S, { node, message, ref }: Facts<CommitTypes>['send']): S {
     const isYes = message.type === 'vote' && message.vote === 'yes';
-    if (isYes && !isPlayed(node)) entry(entry(state.open, node, {}), message.tx, ref);
+    if (isYes && !isPlayed(node) && !isLateVote(state, node, message.tx))
+      entry(entry(state.open, node, {}), message.tx, ref);
     return state;
   },
-  output<S extends YesVotes>(state: S, { node, value }: Facts<CommitTypes>['output']): S {
-    delete state.open[node]?.[value.tx];
-    return state;
+  output<S extends YesVotes>(state: S, fact: Facts<CommitTypes>['output']): S {
+    delete state.open[fact.node]?.[fact.value.tx];
+    return learnDecision(state, fact);
   },
   status<S extends YesVotes>(state: S, { node, after }: Facts<CommitTypes>['status']): S {
     const open = state.open[node] ?? {};
-    for (const tx in open) if ((own(after.tx, tx) ?? 'prepared') !== 'prepared') delete open[tx];
+    for (const tx in open) {
+      if ((own(after.tx, tx) ?? 'prepared') === 'prepared') continue;
+      delete open[tx];
+      entry(entry(state.closed, node, {}), tx, true); // a crash may have cut off the output
+    }
     return state;
   },
 };

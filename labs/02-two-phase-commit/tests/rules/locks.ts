@@ -8,6 +8,7 @@ import {
   type AboutTx,
   type ByNode,
   type ByTx,
+  isLateVote,
   isPlayed,
   learnWork,
   opsOf,
@@ -21,7 +22,7 @@ const { property } = typed<CommitTypes>();
 
 interface Locks extends YesVotes {
   readonly work: ByTx<Work>;
-  /** The reads in its read-only votes, which it may repeat even after others have locked the accounts. */
+  /** The results in its votes as a reader, which it may repeat even after others have locked the accounts. */
   readonly readOnly: ByNode<string>;
   exercised: boolean;
 }
@@ -43,7 +44,6 @@ const votesOnLocked = violationKind(
 export const locksUntilDecided = property<Locks>({
   id: 'locks-until-decided',
   class: 'safety',
-  isGuarantee: true,
   rule:
     'Until it is decided, a prepared transaction locks every account that it touches. Any other transaction that ' +
     'touches one of them receives a no vote, except that two reads may share a lock.',
@@ -53,7 +53,7 @@ export const locksUntilDecided = property<Locks>({
   kind: 'always',
   goal: 'a participant has a prepared transaction and its locks',
   exercised: ({ exercised }) => exercised,
-  initial: () => ({ work: {}, open: {}, readOnly: {}, exercised: false }),
+  initial: () => ({ work: {}, open: {}, closed: {}, readOnly: {}, exercised: false }),
   on: {
     ...yesVotes,
     request: learnWork,
@@ -61,7 +61,10 @@ export const locksUntilDecided = property<Locks>({
       const { node, ref, message } = fact;
       if (message.type !== 'vote' || message.vote === 'no' || isPlayed(node)) return state;
       const { tx, vote } = message;
-      if (vote === 'yes') state.exercised = true;
+      if (isLateVote(state, node, tx)) return state;
+      // A reader needs no locks, even if it votes yes instead of read-only.
+      const isWriter = opsOf(state.work, tx, node).some(({ type }) => type === 'add');
+      if (isWriter) state.exercised = true;
       else {
         const read = JSON.stringify(Object.entries(message.read).sort());
         const earlier = entry(state.readOnly, node, {});
@@ -76,7 +79,7 @@ export const locksUntilDecided = property<Locks>({
           votesOnLocked({ node, tx, vote, account: common, heldBy: other }),
         );
       }
-      return yesVotes.send(state, fact);
+      return isWriter ? yesVotes.send(state, fact) : state;
     },
   },
 });

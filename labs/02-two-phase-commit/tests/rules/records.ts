@@ -159,15 +159,22 @@ function needsRecords(
   };
 }
 
+/** A reader's yes promises nothing. Nor does a writer's, once the transaction's outcome has been announced. */
+function promisedByVote({ state, node, message }: Said): Tx | undefined {
+  if (message?.type !== 'vote' || message.vote !== 'yes') return undefined;
+  const isWriter = own(state.waiting, message.tx)?.includes(node);
+  return isWriter && own(state.told, message.tx) === undefined ? message.tx : undefined;
+}
+
 export const yesIsRecorded = property<Records>({
   ...recordRule,
   id: 'yes-is-recorded',
-  rule: 'Before a participant votes yes, a record of the transaction is durable in its log.',
+  rule: 'Before a writer votes yes on an undecided transaction, a record of it is durable in its log.',
   cause: [recordNotDurable(1)],
   goal: 'a participant votes yes',
   ...needsRecords(
     1,
-    ({ message }) => (message?.type === 'vote' && message.vote === 'yes' ? message.tx : undefined),
+    promisedByVote,
     (node, tx) => `${node} votes yes on ${showName(tx)}, but its log has no durable record of ${showName(tx)}.`,
   ),
 });
@@ -195,10 +202,11 @@ export const acknowledgedIsRecorded = property<Records>({
 
 /**
  * A sole writer may be told without a record, as in a one-phase commit: whichever outcome reaches it first, no other
- * participant can disagree.
+ * participant can disagree. "Commit" for an aborted transaction, which a coordinator that presumes commit says to a late
+ * inquiry, is left to AC1: no record would make it true, and it matters only if the participant believes it.
  */
 function announcedCommit({ state, node, message, commit }: Said): Tx | undefined {
-  if (commit === undefined || node !== state.coordinator) return undefined;
+  if (commit === undefined || node !== state.coordinator || own(state.told, commit) === 'abort') return undefined;
   if (message !== undefined && own(state.hasOneWriter, commit)) return undefined;
   return own(state.waiting, commit)?.length === 0 ? undefined : commit;
 }

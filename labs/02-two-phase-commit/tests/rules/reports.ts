@@ -25,7 +25,10 @@ import {
   type ByNode,
   type ByTx,
   coordinatorIn,
+  type Decisions,
   done,
+  isLateVote,
+  learnDecision,
   learnWork,
   newsIn,
   openingIn,
@@ -137,7 +140,7 @@ export const trueStatus = property<Statuses>({
   kind: 'always',
   goal: 'a participant lists a prepared transaction',
   exercised: ({ exercised }) => exercised,
-  initial: (context) => ({ work: {}, open: {}, opening: openingIn(context), exercised: false }),
+  initial: (context) => ({ work: {}, open: {}, closed: {}, opening: openingIn(context), exercised: false }),
   on: {
     ...yesVotes,
     request: learnWork,
@@ -145,7 +148,7 @@ export const trueStatus = property<Statuses>({
   },
 });
 
-interface Reads {
+interface Reads extends Decisions {
   readonly work: ByTx<Work>;
   /** Transactions whose reads the coordinator has yet to report. A crash makes it forget them. */
   owed: ByTx<Ref>;
@@ -173,7 +176,7 @@ const readsRule = {
 
 /** `isFirst`: judges the votes and the first report of a commit, rather than the reports that may omit `read`. */
 const reads = (isFirst: boolean): Fold<Reads, CommitTypes> => ({
-  initial: (context) => ({ work: {}, owed: {}, coordinator: coordinatorIn(context), exercised: false }),
+  initial: (context) => ({ work: {}, closed: {}, owed: {}, coordinator: coordinatorIn(context), exercised: false }),
   on: {
     request(state, fact) {
       if (fact.request.type === 'begin') entry(state.owed, fact.request.tx, fact.ref);
@@ -183,16 +186,18 @@ const reads = (isFirst: boolean): Fold<Reads, CommitTypes> => ({
     send(state, { node, message, ref }) {
       if (!isFirst || message.type !== 'vote' || message.vote === 'no') return state;
       const { tx, vote, read } = message;
-      const left = unreported(state, tx, [node], read);
+      const left = isLateVote(state, node, tx) ? undefined : unreported(state, tx, [node], read);
       if (left === undefined) return state;
       return new Violation(
         { facts: [ref], subject: missingRead('send', left) },
         voteOmitsRead({ node, tx, account: left, vote }),
       );
     },
-    output(state, { node, value, ref }) {
-      const { tx, outcome, read }: Loose<CommitTypes['output']> = value;
-      if (node !== state.coordinator || outcome === 'abort') return state;
+    output(state, fact) {
+      const { node, ref } = fact;
+      const { tx, outcome, read }: Loose<CommitTypes['output']> = fact.value;
+      if (node !== state.coordinator) return learnDecision(state, fact);
+      if (outcome === 'abort') return state;
       const begun = own(state.owed, tx);
       delete state.owed[tx];
       state.exercised = true;
@@ -267,7 +272,7 @@ export const sameVoteAgain = property<Votes>({
   kind: 'always',
   goal: 'a participant votes yes',
   exercised: ({ exercised }) => exercised,
-  initial: () => ({ open: {}, decided: {}, exercised: false }),
+  initial: () => ({ open: {}, closed: {}, decided: {}, exercised: false }),
   on: {
     status: yesVotes.status,
     crash(state, { node }) {

@@ -2,7 +2,7 @@
 import { filters, type Instruction, type NodeId, type Script, testsOf, typed, unscored } from '#course';
 import * as lab from '#lab/02-two-phase-commit';
 
-const { ask, assume, delivered, expect, heal, hold, never, sendsMatching, wait } = typed<lab.CommitTypes>().script;
+const { ask, assume, delivered, expect, heal, hold, never, wait } = typed<lab.CommitTypes>().script;
 const { add, begins, calm, delay, expectDecided, read, transfer } = lab;
 const { scenario } = testsOf('B', lab.commitProtocol);
 
@@ -28,11 +28,7 @@ const doubledVote = scenario({
     hold({ to: 'p3', type: 'prepare' }),
     begins('t1', transfer(30, 'p1.a', 'p2.a', 'p3.a')),
     assume(delivered({ from: 'p1', type: 'vote' }), 5 * delay, 'p1 did not vote.'),
-    never(
-      sendsMatching({ type: 'decision', where: ({ outcome }) => outcome === 'commit' }),
-      30 * delay,
-      'A commit of t1 was sent, although no prepare has reached p3.',
-    ),
+    never(lab.decides('p1', 't1', 'commit'), 30 * delay, 'p1 has committed t1, although no prepare has reached p3.'),
     heal('late'),
   ],
 });
