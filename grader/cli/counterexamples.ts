@@ -3,12 +3,13 @@ import { resolve } from 'node:path';
 import type { GradeReport } from '../grading/judge/report.ts';
 import { save } from '../grading/loader/save.ts';
 import { transcriptPath } from '../views/reports/commands.ts';
+import { savedRunsOf } from '../views/reports/harm.ts';
 
 export type SavedCounterexamples = { readonly kind: 'saved' } | { readonly kind: 'refused'; readonly text: string };
 
 export function saveCounterexamples(report: GradeReport, folder: string): SavedCounterexamples {
   // A counterexample goes last, in case the opened run has the same name.
-  const runs = [report.run, ...report.failures.map(({ counterexample }) => counterexample)];
+  const runs = [report.run, ...savedRunsOf(report)];
   for (const transcript of runs.flatMap((run) => run?.transcript ?? [])) {
     const file = transcriptPath(transcript.name);
     const saved = save(resolve(folder, file), Buffer.from(transcript.base64, 'base64'), { makeFolder: true });

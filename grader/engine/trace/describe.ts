@@ -275,3 +275,6 @@ export const name = (node: NodeId): string => harmless(node);
 const quoted = (text: string): string => shorten(harmless(text.slice(0, 400)), 160);
 
 const count = (n: number, what: string): string => `${n} ${what}${n === 1 ? '' : 's'}`;
+
+/** Marks the event that violates a protocol step, in a run that goes on to violate a guarantee. */
+export const STEP_MARK = '!';

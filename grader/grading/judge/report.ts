@@ -78,7 +78,7 @@ export const PropertyResult = Type.Object(
 
 export type PropertyResult = Static<typeof PropertyResult>;
 
-/** The limit on a part's points if the program is unsafe, gives up, throws, or has a run that does not end. */
+/** The limit on a part's points after a safety violation, giving up, an exception, or a run that does not end. */
 const Cap = Type.Object(
   {
     points: Type.Integer(),
@@ -93,6 +93,10 @@ const Cap = Type.Object(
      * in one run. null: no run shows such harm. Absent in the reports of version 1.0.
      */
     harm: Type.Optional(nullable(Type.String())),
+    /** Without `harm`: the rule is a guarantee, which is violated only where a test or the solution plays some peer. */
+    hasOurPeers: Type.Optional(Type.Boolean()),
+    /** Without `harm`: how many more points the part would have if only harm capped it for safety. Absent if none. */
+    atStake: Type.Optional(Type.Integer()),
     /** For `gives-up`: what the program never does. In `part` itself, the rule's points come off the cap. */
     duty: Type.Optional(Type.String()),
   },
@@ -113,6 +117,8 @@ export const PartResult = Type.Object(
     /** Rules of earlier parts that only this part's tests found violated. Their points come off this part. */
     charges: Type.Array(PropertyResult),
     cap: nullable(Cap),
+    /** The violated protocol steps that would cap the part if a run showed their harm. Absent if there are none. */
+    uncappedSteps: Type.Optional(Ids),
   },
   closed,
 );

@@ -4,9 +4,12 @@
 
 import { isOpen, openPoints } from '../../grading/judge/lab/score.ts';
 import type { GradeReport, PartResult, PropertyResult } from '../../grading/judge/report.ts';
+import { consequenceLines } from '../../views/reports/consequence.ts';
+import { entryLines } from '../../views/reports/counterexample.ts';
 import { capSentences, chargeSentence, isListed, scoreSentences } from '../../views/reports/deductions.ts';
+import { harmEntries, isShownAsHarm } from '../../views/reports/harm.ts';
 import { renderProblems } from '../../views/reports/problems.ts';
-import { sanitised, verdictWords } from '../../views/reports/style.ts';
+import { plainPage, sanitised, styleOf, verdictWords } from '../../views/reports/style.ts';
 import { renderCounterexample, renderFailure, scoreWords } from '../../views/reports/text.ts';
 
 /** In bytes, for the outputs of all rules: JSON at most doubles them, and PrairieLearn accepts no more than 1 MiB. */
@@ -37,21 +40,31 @@ function withDeductions(part: PartResult) {
 
 function rulesOf(report: GradeReport) {
   const all = report.parts.flatMap(withDeductions);
-  return all.map(({ part, rule }) => ({
+  const runs = all.map(({ rule }) => counterexampleText(report, rule));
+  const share = Math.floor(OUTPUTS_MAX / Math.max(1, runs.filter((it) => it !== '').length));
+  return all.map(({ part, rule }, place) => ({
     ...rule,
     name: `Part ${part.id}${part.bonus ? ' (bonus)' : ''}: ${rule.id}`,
     rule: `${rule.rule} (${rule.class})`,
     isBonus: part.bonus,
     isPassed: rule.verdict === 'passed' || rule.verdict === 'remark',
     message: clipped(sanitised([verdictWords[rule.verdict], rule.because ?? []].flat().join(': '), true), SENTENCE_MAX),
-    run: clipped(counterexampleText(report, rule), Math.floor(OUTPUTS_MAX / all.length)),
+    run: clipped(runs[place] ?? '', share),
   }));
 }
 
 /** The counterexample that shows why the rule has no points; '' if there is none. */
 function counterexampleText({ failures }: GradeReport, rule: PropertyResult): string {
-  const { counterexample } = failures.find(({ id }) => id === rule.id) ?? {};
-  return !counterexample || isOpen(rule) ? '' : renderCounterexample(counterexample);
+  const failure = failures.find(({ id }) => id === rule.id);
+  if (failure === undefined || isOpen(rule)) return '';
+  const step = failures.find((it) => it.counterexample !== null && isShownAsHarm(failure, it));
+  if (step !== undefined) return `The run is shown as the consequence of ${step.id}.`;
+  if (failure.counterexample === null) return '';
+  const harm = [
+    ...entryLines(sanitised(harmEntries(failure), true), styleOf(plainPage)),
+    ...consequenceLines(failure, { ...plainPage, saved: false }),
+  ];
+  return renderCounterexample(failure.counterexample) + harm.map((line) => `${line.trimEnd()}\n`).join('');
 }
 
 function summaryText(report: ReportWithChoices): string {

@@ -1,8 +1,10 @@
 import { stripVTControlCharacters } from 'node:util';
 import { expect, test } from 'vitest';
 import { cannotRun, clients, halfWay, nodeErrors, skeleton, typo, unusable } from '#dev/sample-endings';
+import { reportWithHarm, withCap } from '#dev/sample-harm';
 import { sampleReport, withDeductions } from '#dev/sample-reports';
 import { widthOf } from '../../engine/trace/text.ts';
+import type { GradeReport } from '../../grading/judge/report.ts';
 import { cappedPoints } from '../../views/reports/deductions.ts';
 import { plainRenderer } from './plain.ts';
 import { full, type Move, play, quick, save } from './play.fixture.ts';
@@ -40,6 +42,15 @@ test('screens', async () => {
   const tall = screen(play([quick(halfWay)], { width: 100, height: 40 }, doneA).state).join('\n');
   const text = `${drawn.join('\n')}\n=== a large window\n${tall}\n`;
   await expect(text.replace(/ +$/gm, '').replace(/\n{3,}/g, '\n\n')).toMatchFileSnapshot('golden/screens.txt');
+});
+
+test('a violated step is followed by its consequence, or by the word that it has none', () => {
+  const textOf = (report: GradeReport) =>
+    screen(play([quick(halfWay, report)], { height: 90 }, doneA).state).join('\n');
+  const report = reportWithHarm();
+  expect(textOf(report)).toMatch(/grant-order · counterexample.*Consequence · one-holder.*replay \S+harm\.lockstep/s);
+  const failures = report.failures.map(({ harm, ...failure }) => failure);
+  expect(textOf({ ...withCap(report, { harm: null }), failures })).toContain('No run shows harm');
 });
 
 test.each([

@@ -2,10 +2,12 @@
  * The content of `watch`, as sections of lines. `screen.ts` fits them into a window, and `plain.ts` prints the ones
  * that change.
  */
-import type { GradeReport } from '../../grading/judge/report.ts';
+import type { Failure, GradeReport, PartResult } from '../../grading/judge/report.ts';
 import { partsDone } from '../../grading/loader/logbook.ts';
 import { gradeCommand, playCommand, shortLab } from '../../views/reports/commands.ts';
+import { consequenceLines } from '../../views/reports/consequence.ts';
 import { foldedWarningLines } from '../../views/reports/diagnostics.ts';
+import { unshownHarmWords } from '../../views/reports/harm.ts';
 import { clip, hang, leftAndRight } from '../../views/reports/layout.ts';
 import { isLabDone, milestoneLines } from '../../views/reports/milestone.ts';
 import { lastPrintedLines, printedLines, undrawnLines } from '../../views/reports/opened-run.ts';
@@ -101,7 +103,17 @@ function reportLines(
     ...lastPrintedLines(printable, topic, visible, style),
     ...lines,
     ...undrawnLines(printable, topic, visible, style),
+    ...(topic?.kind === 'failure' ? harmLines(printable, topic.failure, view) : []),
   ];
+}
+
+/** The consequence of a failure, or what it means for the points that it has none to show. */
+function harmLines(report: GradeReport, failure: Failure, view: View): string[] {
+  const { id } = failure;
+  const lacksHarm = ({ cap, uncappedSteps }: PartResult) =>
+    (cap?.rule === id && cap.harm === null) || uncappedSteps?.includes(id);
+  if (!report.parts.some(lacksHarm)) return consequenceLines(failure, view);
+  return unshownHarmWords(report).flatMap((it) => ['', ...hang('', it, styleOf(view).width)]);
 }
 
 function passedRunLines(state: WatchState, report: GradeReport, { ink }: Style): string[] {

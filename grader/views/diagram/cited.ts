@@ -6,11 +6,11 @@ import { SHOWN_LINES_MAX } from '../../engine/trace/provenance.ts';
 import type { Counterexample } from '../../grading/judge/report.ts';
 
 export type CitingRun = Pick<Counterexample, 'events' | 'facts' | 'focus' | 'wait'> &
-  Partial<Pick<Counterexample, 'cause' | 'because' | 'diagnosis' | 'played' | 'violation'>>;
+  Partial<Pick<Counterexample, 'cause' | 'because' | 'diagnosis' | 'played' | 'violation' | 'violatedStep'>>;
 
 export function citedIn(run: CitingRun): number[] {
-  const { events, facts, focus, wait, because, diagnosis, cause } = run;
-  const inWords = [because, wait?.duty, wait?.instead, diagnosis, cause].flatMap((sentence) =>
+  const { events, facts, focus, wait, because, diagnosis, cause, violatedStep } = run;
+  const inWords = [because, wait?.duty, wait?.instead, diagnosis, cause, violatedStep?.because].flatMap((sentence) =>
     citedEvents(sentence ?? ''),
   );
   const [repeated] = ineffectiveDeliveries(run);
@@ -19,6 +19,7 @@ export function citedIn(run: CitingRun): number[] {
     subject && eventOf(subject.ref),
     ...facts.map(({ event }) => event),
     focus,
+    violatedStep?.event,
     ...inWords,
     ...nearestInSlice(events),
     repeated?.n,

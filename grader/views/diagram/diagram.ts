@@ -4,7 +4,7 @@
  */
 
 import type { NodeId } from '#contract';
-import { name } from '../../engine/trace/describe.ts';
+import { name, STEP_MARK } from '../../engine/trace/describe.ts';
 import { eventOf, type HandlerEvent, type Ref, type TraceEvent } from '../../engine/trace/events.ts';
 import { asciiOf, shortenMiddle, takeColumns, widthOf } from '../../engine/trace/text.ts';
 import { asciiPen, drawRow, type Pen, type Scene, unicodePen } from './canvas.ts';
@@ -22,6 +22,8 @@ export interface DiagramOptions {
   readonly width?: number;
   /** The two facts that contradict each other: marked ① and ②. */
   readonly facts?: readonly Ref[];
+  /** The protocol step that an earlier event violates. That event gets a marked line which names it. */
+  readonly violatedStep?: { readonly id: string; readonly event: number } | undefined;
   /** false: only ASCII. Default true. */
   readonly unicode?: boolean;
   /** The nodes that the test plays. */
@@ -49,7 +51,7 @@ export function diagram(
 ): string[] {
   const { width = 80, facts = [], unicode = true, played = [], because = '', verbose = false } = options;
   const pen = unicode ? unicodePen : asciiPen;
-  const { isBrief = false, isUntimed = false } = options;
+  const { isBrief = false, isUntimed = false, violatedStep } = options;
   const layout = lifelineLayout(items, nodes, { facts, width, verbose, isUntimed, because }, pen);
   // "commits" also names the field `commitIndex`.
   const named = new Set(
@@ -73,6 +75,7 @@ export function diagram(
     flights: flightsOf(items),
     past,
   };
+  const marked = [...facts.map(eventOf), violatedStep?.event];
   const lifelines = new Lifelines(items, layout);
   const lines = [header(layout, pen)];
   for (let i = 0; i < items.length; ) {
@@ -88,10 +91,12 @@ export function diagram(
       i++;
       continue;
     }
-    const starts = quietStarts(items, i, facts);
+    const starts = quietStarts(items, i, marked);
     const events = starts.length > 0 ? starts : [item];
     const describe = isBrief ? briefPhrasesOf : phrasesOf;
     const phrases = starts.length > 0 ? [startsPhrase(starts, nodes)] : describe(item, context);
+    if (item.n === violatedStep?.event)
+      phrases.push({ topic: 'other', wordings: [`violates ${violatedStep.id}`], marks: [0] });
     for (const event of events) lifelines.enter(event);
     lines.push(...eventLines(phrases, item, lifelines.scene(), layout, pen, context));
     for (const event of events) {
@@ -104,12 +109,16 @@ export function diagram(
 }
 
 /** The consecutive first boots, starting at `at`, in which nothing else happens. */
-function quietStarts(items: readonly DiagramItem[], at: number, facts: readonly Ref[]): HandlerEvent[] {
+function quietStarts(
+  items: readonly DiagramItem[],
+  at: number,
+  marked: readonly (number | undefined)[],
+): HandlerEvent[] {
   const starts: HandlerEvent[] = [];
   for (let i = at; i < items.length; i++) {
     const event = items[i];
     if (event?.kind !== 'handler' || !isQuietStart(event)) break;
-    if (facts.some((fact) => eventOf(fact) === event.n)) break;
+    if (marked.includes(event.n)) break;
     starts.push(event);
   }
   return starts;
@@ -154,7 +163,7 @@ function composeLine(
   picture: string,
   words: string,
 ) {
-  const mark = marks.map((which) => pen.marks[which - 1] ?? '').join('');
+  const mark = marks.map((which) => [STEP_MARK, ...pen.marks][which] ?? '').join('');
   const times = layout.timeWidth === 0 ? '' : ` ${time.padStart(layout.timeWidth)}`;
   const gutter = mark.padEnd(layout.markWidth) + number.padStart(layout.numberWidth) + times;
   return `${gutter}  ${picture}  ${words}`;

@@ -10,7 +10,7 @@ import { stepsOf } from './kinds.ts';
 import { waitEvents } from './wait-events.ts';
 
 export type DrawnRun = Pick<Counterexample, 'events' | 'facts' | 'nodes' | 'played' | 'needed' | 'wait'> &
-  Partial<Pick<Counterexample, 'because' | 'isUntimed' | 'caveat' | 'focus' | 'cause'>>;
+  Partial<Pick<Counterexample, 'because' | 'isUntimed' | 'caveat' | 'focus' | 'cause' | 'violatedStep'>>;
 
 export interface KeyEvents {
   readonly numbers: ReadonlySet<number>;

@@ -8,7 +8,7 @@ import type { Past } from './past.ts';
 export interface Row {
   readonly text: string;
   readonly strokes: readonly Stroke[];
-  /** The facts shown in this row: 1 and 2 contradict each other. */
+  /** The facts shown in this row: 1 and 2 contradict each other, and 0 is a violated protocol step. */
   readonly marks: readonly number[];
 }
 

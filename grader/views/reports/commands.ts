@@ -1,5 +1,5 @@
 /** The commands that a report suggests. They are always complete, so they can be pasted. */
-import type { Failure, GradeReport } from '../../grading/judge/report.ts';
+import type { Failure, GradeReport, OpenedRun } from '../../grading/judge/report.ts';
 
 /** "01-lamport-clock" → "01": the short form that the command line accepts. */
 export const shortLab = (id: string): string => /^\d+/.exec(id)?.[0] ?? id;
@@ -76,3 +76,16 @@ export const hintCommand = (lab: string, about: string): string => `npx lockstep
 /** Where a counterexample is saved, relative to the current folder. */
 export const transcriptPath = (name: string, folder = '.lockstep'): string =>
   `${folder}/${name.endsWith('.lockstep') ? name : `${name}.lockstep`}`;
+
+export interface Saving {
+  /** Whether the counterexamples were saved. Default: true. */
+  readonly saved?: boolean;
+  /** Where they were saved. Default: .lockstep/. */
+  readonly runsFolder?: string | undefined;
+}
+
+/** Undefined if the run was not saved. */
+export function replayCommand({ transcript }: Pick<OpenedRun, 'transcript'>, { saved = true, runsFolder }: Saving) {
+  if (!transcript || !saved) return undefined;
+  return `npx lockstep replay ${quoted(transcriptPath(transcript.name, runsFolder))}`;
+}

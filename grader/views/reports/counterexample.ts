@@ -6,7 +6,7 @@
 import { isFault } from '../../engine/trace/awaited.ts';
 import { clientLines } from '../../engine/trace/client-lines.ts';
 import { cycleLines } from '../../engine/trace/cycle.ts';
-import { describeNote, name, nodeList, timeOf } from '../../engine/trace/describe.ts';
+import { describeNote, name, nodeList, STEP_MARK, timeOf } from '../../engine/trace/describe.ts';
 import { hasGap } from '../../engine/trace/details.ts';
 import type { NodeError, TraceEvent } from '../../engine/trace/events.ts';
 import type { Picture } from '../../engine/trace/picture.ts';
@@ -113,7 +113,8 @@ export function claimEntries(
   const ruleName = heading === property ? '' : `${property}: `;
   return [
     ...regression,
-    ...entry.sentence('Rule', rule && ruleName + ruleWords(rule, source)),
+    ...entry.sentence('First', violatedStepWords(counterexample)),
+    ...entry.sentence(counterexample.violatedStep ? 'Guarantee' : 'Rule', rule && ruleName + ruleWords(rule, source)),
     ...entry.sentence(verdictLabel(verdict, counterexample), because, verdict),
     ...entry.sentence('Waiting', wait && waitWords(counterexample, wait)),
     ...entry.sentence('Instead', wait?.instead),
@@ -121,6 +122,11 @@ export function claimEntries(
     ...entry.sentence('Diagnosis', diagnosis),
     ...evidence,
   ];
+}
+
+function violatedStepWords({ violatedStep: step, events }: Counterexample): string | undefined {
+  if (step === undefined) return undefined;
+  return `${events.length === 0 ? 'The run' : `#${step.event}`} violates ${step.id}: ${step.because}`;
 }
 
 const CALL_NOTES_MAX = 12;
@@ -276,12 +282,13 @@ export function diagramLines(
   style: Style,
   { detailed, isBrief }: Pick<DiagramOptions, 'detailed' | 'isBrief'> = {},
 ): string[] {
-  const { facts, nodes, played, because, isUntimed } = run;
+  const { facts, nodes, played, because, isUntimed, violatedStep } = run;
   const { ink, circled, unicode, width, verbose } = style;
   const refs = facts.map((fact) => fact.ref);
   const [heading = '', ...lines] = diagram(items, nodes, {
     width: width - 2,
     facts: refs,
+    violatedStep,
     played,
     because,
     detailed,
@@ -290,7 +297,7 @@ export function diagramLines(
     verbose,
     unicode,
   });
-  const isFact = (line: string) => line.startsWith(circled(1)) || line.startsWith(circled(2));
+  const isFact = (line: string) => [circled(1), circled(2), STEP_MARK].some((mark) => line.startsWith(mark));
   const inked = [ink.dim(heading), ...lines.map((line) => (isFact(line) ? ink.bold(line) : line))];
   return inked.map((line) => `  ${line}`.trimEnd());
 }

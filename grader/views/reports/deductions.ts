@@ -2,6 +2,7 @@
 
 import { listOf } from '../../engine/trace/text.ts';
 import type { GradeReport, PartResult, PropertyResult } from '../../grading/judge/report.ts';
+import { unshownHarmWords } from './harm.ts';
 import { plural } from './style.ts';
 
 type Cap = NonNullable<PartResult['cap']>;
@@ -22,13 +23,21 @@ const partWords = (ids: readonly string[]): string => `${ids.length === 1 ? 'par
 
 const shareWords = ({ percent }: Cap): string => (percent === 50 ? 'half' : `${percent} %`);
 
-const causeWords = ({ cause, part, rule, duty }: Cap): string =>
+/** The rule, and what is known about its harm. A report of version 1.0 says nothing about that. */
+function violationWords({ rule, harm }: Pick<Cap, 'rule' | 'harm'>): string {
+  if (harm === undefined) return `${rule}`;
+  if (harm === null) return `${rule}, with no harm shown`;
+  if (harm === rule) return `${rule}: your own nodes violate a guarantee`;
+  return `${rule}, after which your own nodes violate the guarantee ${harm}`;
+}
+
+const causeWords = (cap: Cap): string =>
   ({
-    safety: `The safety violation in part ${part} (${rule})`,
-    'gives-up': `In part ${part}, your program never ${duty}. That`,
+    safety: `The safety violation in part ${cap.part} (${violationWords(cap)})`,
+    'gives-up': `In part ${cap.part}, your program never ${cap.duty}. That`,
     exception: 'An exception',
     endless: 'A run that does not end',
-  })[cause];
+  })[cap.cause];
 
 /** For the line in a part's list of rules. */
 export function capWords(cap: Cap, part: string): string {
@@ -36,7 +45,7 @@ export function capWords(cap: Cap, part: string): string {
   if (cap.cause === 'gives-up' && cap.part === part)
     return `${share}, minus ${cap.rule}, because your program never ${cap.duty}`;
   return {
-    safety: `${share}, after a safety violation in part ${cap.part}`,
+    safety: `${share}, after a safety violation in part ${cap.part}${cap.harm === null ? ', with no harm shown' : ''}`,
     'gives-up': `${share}, because part ${cap.part} never ${cap.duty}`,
     exception: `${share}, after an exception`,
     endless: `${share}, after an endless run`,
@@ -88,16 +97,13 @@ function extraRunSentences(tests: GradeReport['tests']): string[] {
 }
 
 /** The sentences that go with the score. A cap goes unmentioned if its part has no points, or waits. */
-export function scoreSentences({
-  parts,
-  asked,
-  tests,
-  lesson,
-}: Pick<GradeReport, 'parts' | 'asked' | 'tests' | 'lesson'>): string[] {
+export function scoreSentences(report: GradeReport): string[] {
+  const { parts, asked, tests, lesson } = report;
   if (asked.test !== null) return skippedSentences(tests);
   const [only] = asked.part === null ? [] : parts;
   return [
     ...capSentences(parts.filter((part) => uncappedPoints(part) > 0 && !lesson?.waiting.includes(part.id))),
+    ...unshownHarmWords(report),
     ...(only === undefined || only.buildsOn.length === 0 ? [] : [leftOutSentence(only)]),
     ...extraRunSentences(tests),
     ...skippedSentences(tests),

@@ -58,7 +58,13 @@ export function totalNotJudged(report: GradeReport, isBonus: boolean): number {
   return counted.reduce((total, part) => total + pointsNotJudged(part), 0);
 }
 
-const capNotes = { safety: 'unsafe', 'gives-up': 'fails basic cases', exception: 'throws', endless: 'does not end' };
+/** Only harm shows that a program is unsafe. A report of version 1.0 does not say whether there was any. */
+function capNote({ cause, harm }: NonNullable<PartResult['cap']>): string {
+  if (cause !== 'safety')
+    return { 'gives-up': 'fails basic cases', exception: 'throws', endless: 'does not end' }[cause];
+  if (harm === undefined) return 'capped';
+  return harm === null ? 'capped, no harm shown' : 'unsafe';
+}
 
 /** Whether its cap takes away points that it has earned, or may still earn. */
 const isLimited = (part: PartResult): boolean => cappedPoints(part) > 0 || pointsNotJudged(part) < pointsWaiting(part);
@@ -95,7 +101,7 @@ export function partNote(report: GradeReport, part: PartResult): string {
   if (isUnstarted(report, part))
     notes.push(!part.bonus || todosOf(report, part).length > 0 ? 'not started' : 'optional');
   else if (part.cap !== null && (part.cap.part === part.id || isLimited(part)))
-    notes.push(part.cap.part === part.id ? capNotes[part.cap.cause] : `limited by part ${part.cap.part}`);
+    notes.push(part.cap.part === part.id ? capNote(part.cap) : `limited by part ${part.cap.part}`);
   const mayChange = pointsNotJudged(part) > 0 || testsOfPart(report, part).some(({ why }) => why === 'skipped');
   if (mayChange && part.points > 0) notes.push('so far');
   return notes.join(', ');

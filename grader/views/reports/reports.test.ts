@@ -302,7 +302,9 @@ describe('as JSON', () => {
       drawing: { servers: many(() => text), decisions: [] },
       transcript: { name: 'run.lockstep', base64: 'AAAA'.repeat(text.length * length) },
     };
-    const failure = { ...first, because: text, counterexample };
+    const violatedStep = { id: 'step', event: 1, because: text };
+    const harm = { id: 'guarantee', test: 'storm', because: text, counterexample: { ...counterexample, violatedStep } };
+    const failure = { ...first, because: text, counterexample, harm };
     const check = { ...report.tests[0]!, because: text, demonstration: counterexample };
     const where = { file: 'a.ts', line: 1 };
     const step = { id: 'A1', title: '', file: 'a.ts', part: 'A', done: [], comesFirst: true, check, failure };
@@ -310,7 +312,7 @@ describe('as JSON', () => {
       ...report,
       problems: many(() => ({ ...where, column: 1, text, fix: text, source: text })),
       warnings: many(() => ({ ...where, column: 1, message: text })),
-      failures: many((n) => (n === 0 ? failure : { ...failure, counterexample: null })),
+      failures: many((n) => (n === 0 ? failure : { ...first, because: text, counterexample: null })),
       nextSteps: [{ ...step, isNext: true, isAttempted: false, todos: many(() => ({ ...where, text })) }],
       parts: report.parts.map((it) => ({ ...it, properties: it.properties.map((it) => ({ ...it, because: text })) })),
       tests: [check],

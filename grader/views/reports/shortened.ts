@@ -1,5 +1,5 @@
 /** Shortens everything in a report whose size depends on the program. The size of the rest depends only on the lab. */
-import type { Counterexample, Failure, GradeReport, OpenedRun, TestResult } from '../../grading/judge/report.ts';
+import type { Counterexample, Failure, GradeReport, Harm, OpenedRun, TestResult } from '../../grading/judge/report.ts';
 import { citedIn } from '../diagram/cited.ts';
 
 /** A report has hundreds of sentences but few lists, so a sentence gets this fraction of a list's size. */
@@ -26,7 +26,9 @@ class Shortener {
 
   report(report: GradeReport): GradeReport {
     const { problems, warnings, failures, nextSteps, parts, tests, run } = report;
-    const listed = this.list(failures, '/failures', (it) => sizeOf({ ...it, because: '', counterexample: null }));
+    const listed = this.list(failures, '/failures', (it) =>
+      sizeOf({ ...it, because: '', counterexample: null, harm: undefined }),
+    );
     return {
       ...report,
       problems: this.list(problems, '/problems'),
@@ -51,9 +53,18 @@ class Shortener {
   }
 
   private failure(failure: Failure, path: string): Failure {
-    const { counterexample } = failure;
+    const { counterexample, harm } = failure;
     return {
       ...this.reason(failure, path),
+      counterexample: counterexample && this.counterexample(counterexample, `${path}/counterexample`),
+      ...(harm && { harm: this.harm(harm, `${path}/harm`) }),
+    };
+  }
+
+  private harm(harm: Harm, path: string): Harm {
+    const { counterexample } = harm;
+    return {
+      ...this.reason(harm, path),
       counterexample: counterexample && this.counterexample(counterexample, `${path}/counterexample`),
     };
   }
@@ -70,7 +81,8 @@ class Shortener {
     const cited = citedIn(whole);
     const cause = whole.cause && this.sentence(whole.cause, `${path}/cause`);
     const facts = whole.facts.map((it, i) => ({ ...it, text: this.sentence(it.text, `${path}/facts/${i}/text`) }));
-    return this.run({ ...this.reason(whole, path), cause, facts }, path, [
+    const step = whole.violatedStep && { violatedStep: this.reason(whole.violatedStep, `${path}/violatedStep`) };
+    return this.run({ ...this.reason(whole, path), cause, facts, ...step }, path, [
       ...cited,
       ...(whole.needed ?? []).toReversed(),
     ]);

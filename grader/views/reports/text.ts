@@ -10,11 +10,12 @@ import {
   failureCommand,
   gradeCommand,
   hintCommand,
-  quoted,
   repeatCommand,
+  replayCommand,
+  type Saving,
   showCommand,
-  transcriptPath,
 } from './commands.ts';
+import { consequenceLines } from './consequence.ts';
 import {
   briefLines,
   commandLines,
@@ -27,6 +28,7 @@ import {
 import { scoreSentences } from './deductions.ts';
 import { foldedWarningLines, warningSection } from './diagnostics.ts';
 import { firstSteps } from './first-steps.ts';
+import { isShownAsHarm, unshownHarmWords } from './harm.ts';
 import { clip, countRepeats, hang, padEnd } from './layout.ts';
 import { isWaiting, stepsDone } from './next-step.ts';
 import { openedRunLines, printedLines, undrawnLines } from './opened-run.ts';
@@ -40,11 +42,7 @@ import { type TopicOptions, topicLines } from './topic-lines.ts';
 import { failureOf, isDone, openRules, type Topic, topicsOf } from './topics.ts';
 import { isUntouched } from './unstarted.ts';
 
-export interface ReportTextOptions extends TextOptions, ReportNotes, Pick<TopicOptions, 'showsRun'> {
-  /** Whether the counterexamples were saved. Default: true. */
-  readonly saved?: boolean;
-  /** Where they were saved. Default: .lockstep/. */
-  readonly runsFolder?: string;
+export interface ReportTextOptions extends TextOptions, ReportNotes, Saving, Pick<TopicOptions, 'showsRun'> {
   /** The id of the failure to show. Default: the most important one. */
   readonly show?: string | undefined;
   /** How many lines the caller adds, which the report then leaves free. */
@@ -98,10 +96,13 @@ export function renderText(given: GradeReport, options: ReportTextOptions): stri
     ? Number.POSITIVE_INFINITY
     : LINES_MAX - (options.linesAdded ?? 0) - top.length - bottom.length - opened.length;
   const most = options.verbose ? room : Math.min(OTHERS_MAX, room - mainTopicLines(false).length - OTHERS_FRAME);
+  // Like a diagram, it takes the lines that it needs.
+  const consequence =
+    topic?.kind === 'failure' && options.showsRun !== false ? consequenceLines(topic.failure, options) : [];
   const others = otherLines(report, topic, Math.max(1, most), style);
   const drawn = mainTopicLines(options.showsRun !== false);
   const undrawn = options.listsPrinted ? undrawnLines(report, topic, drawn, style) : [];
-  return joinLines([...top, ...drawn, ...undrawn, ...opened, ...others, ...bottom]);
+  return joinLines([...top, ...drawn, ...undrawn, ...consequence, ...opened, ...others, ...bottom]);
 }
 
 /** The number of lines for the diagram of a run that passes. */
@@ -116,17 +117,13 @@ function openedLines(
   const { run } = report;
   if (run === undefined) return [];
   if (!run.isNamed) return printedLines(report, topic, style);
-  const path = savedPath(run, options);
+  const replay = replayCommand(run, options);
   return [
     '',
     ...openedRunLines(run, style, options.verbose ? Number.POSITIVE_INFINITY : OPENED_ROOM),
-    ...(path === undefined ? [] : commandLines('Open', `npx lockstep replay ${path} --open`, style)),
+    ...(replay === undefined ? [] : commandLines('Open', `${replay} --open`, style)),
   ];
 }
-
-/** Quoted for a shell. */
-const savedPath = ({ transcript }: Pick<OpenedRun, 'transcript'>, { saved = true, runsFolder }: ReportTextOptions) =>
-  transcript && saved ? quoted(transcriptPath(transcript.name, runsFolder)) : undefined;
 
 /** Formats a run without a report around it, for `replay`. */
 export const renderOpenedRun = (run: OpenedRun, options: TextOptions): string =>
@@ -153,9 +150,9 @@ type FailureTopic = Extract<Topic, { kind: 'failure' }>;
 function replayLines(report: GradeReport, { failure }: FailureTopic, options: ReportTextOptions, style: Style) {
   const test = failedTestOf(report, sanitised(failure, options.unicode));
   if (test === undefined) return [];
-  const path = savedPath(test.counterexample, options);
+  const replay = replayCommand(test.counterexample, options);
   return [
-    ...(path === undefined ? [] : commandLines('Replay', `npx lockstep replay ${path}`, style)),
+    ...(replay === undefined ? [] : commandLines('Replay', replay, style)),
     ...commandLines('Rerun', rerunCommand(report, test), style),
   ];
 }
@@ -164,7 +161,11 @@ function replayLines(report: GradeReport, { failure }: FailureTopic, options: Re
 function otherLines(report: GradeReport, first: Topic | undefined, most: number, style: Style): string[] {
   const topics = topicsOf(report).filter(({ id }) => id !== first?.id);
   const rules = report.parts.flatMap(({ properties, charges }) => [...properties, ...charges]);
-  const failures = topics.flatMap((topic) => (topic.kind === 'failure' ? topic.failure : []));
+  const isShown = (it: Failure) =>
+    first?.kind === 'failure' && isShownAsHarm(it, sanitised(first.failure, style.unicode));
+  const failures = topics.flatMap((topic) =>
+    topic.kind === 'failure' && !isShown(topic.failure) ? topic.failure : [],
+  );
   const kindOf = (id: string, verdict: Verdict) => {
     if (verdict === 'violated') return rules.find((it) => it.id === id)?.class ?? '';
     return verdict === 'threw' ? 'exception' : '';
@@ -262,7 +263,10 @@ function closing(report: GradeReport, topic: Topic | undefined, style: Style): s
   // A student cannot repeat an official run, so its report has to explain the points at once.
   const explainsPoints =
     style.verbose || seeds.kind === 'official' || topic?.part === undefined || topic.kind === 'bonus';
-  const sentences = [...(explainsPoints ? scoreSentences(report) : []), ...requestSentences(report)];
+  const sentences = [
+    ...(explainsPoints ? scoreSentences(report) : unshownHarmWords(report)),
+    ...requestSentences(report),
+  ];
   const lines = sentences.flatMap((it) => hang('', it, style.width));
   const passed = report.run?.isNamed ? undefined : passedTestOf(report);
   if (passed !== undefined) lines.push(next('See a run that passed', gradeCommand(report, `--test ${passed}`)));

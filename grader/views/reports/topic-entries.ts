@@ -20,6 +20,7 @@ import {
 import { diagnosticEntries } from './diagnostics.ts';
 import { type Entry, entry } from './entries.ts';
 import { failureLines } from './failure-lines.ts';
+import { harmEntries } from './harm.ts';
 import { nextStepOf, stepEntries, stepWords } from './next-step.ts';
 import { plural, type Style, sanitised, standingOf } from './style.ts';
 import { openRules, type Topic } from './topics.ts';
@@ -97,14 +98,14 @@ export function topicEntries(
       const test = failedTestOf(report, topic.failure);
       if (test === undefined) {
         const claim = [...entry.sentence('Problem', because, verdict), ...entry.source('Where', where)];
-        return { ...noEntries, claim, advice: others };
+        return { ...noEntries, claim, advice: [...others, ...harmEntries(topic.failure)] };
       }
       // Once the lesson is over, a step that breaks comes after the failures of its part.
       const step = nextStepOf(report, topic.part.id)?.id;
       const lines = failureLines(test.counterexample, versionsFor(step ?? topic.part.id, others), step);
       return {
         claim: claimEntries(test.counterexample, verdict, engineNoteOf(id), id, lines),
-        advice: [...others, ...causeEntries(test.counterexample)],
+        advice: [...others, ...causeEntries(test.counterexample), ...harmEntries(topic.failure)],
         about: aboutEntries(test),
       };
     }

@@ -35,8 +35,13 @@ const WELCOME =
   'You have not written anything yet. Read the lesson, write the first step and save the file. ' +
   'The result will appear here.';
 
+export const topicStyle = (options: TopicOptions): Style => ({
+  ...styleOf(options),
+  ...(options.diagrams === false && { divider: '' }),
+});
+
 export function topicLines(given: GradeReport, givenTopic: Topic, options: TopicOptions): string[] {
-  const style = { ...styleOf(options), ...(options.diagrams === false && { divider: '' }) };
+  const style = topicStyle(options);
   const folder = folderOfLines(given.lab.id, sanitised(given.program, options.unicode));
   if (givenTopic.kind === 'problems') return problemSection(problemsOf(given), cannotRunWords(given), folder, options);
   const report = sanitised(given, options.unicode);
@@ -89,7 +94,7 @@ function checkLines(run: Counterexample | null, style: Style, options: TopicOpti
   return [...output, '', ...runLines(run, style)];
 }
 
-function failingRunLines(run: Counterexample, style: Style, options: TopicOptions): string[] {
+export function failingRunLines(run: Counterexample, style: Style, options: TopicOptions): string[] {
   if (run.events.length === 0 || options.showsRun === false) return factLines(run, style);
   if (options.diagrams === false) return [...factLines(run, style), ...finalStateLines(run, style)];
   return [...drawingLines(run, style), ...runLines(run, style), '', ...stateLines(run, style)];

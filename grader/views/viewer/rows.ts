@@ -27,7 +27,7 @@ export interface Row {
   /** What happened and what resulted, in brief. */
   readonly cause: string;
   readonly result: string;
-  /** 1 for ①. Both facts of a violation may be in one event. Never empty. */
+  /** 1 for ①, and 0 for a violated protocol step. Both facts of a violation may be in one event. Never empty. */
   readonly marks?: readonly number[];
   /** The message that ends here. `row` lies between two rows if the send is not shown. */
   readonly arrow?: { readonly lane: number; readonly row: number; readonly label: string };

@@ -12,6 +12,8 @@ export interface ShownRun {
   readonly events: readonly TraceEvent[];
   /** The numbers of the events that are marked ①, ②, … An event may be listed twice. */
   readonly marks: readonly number[];
+  /** The number of the event that violates a protocol step before them. It has a mark of its own. */
+  readonly stepEvent?: number | undefined;
   /** The numbers of the events that get a row. Default: all. */
   readonly shown?: ReadonlySet<number> | undefined;
   /** Event number → the fields of its node afterwards. Default: the node's status. */
@@ -113,6 +115,7 @@ class Builder {
     this.updateSpans(event, place);
     if (!isShown) return;
     const marks = this.run.marks.flatMap((marked, index) => (marked === event.n ? index + 1 : []));
+    if (event.n === this.run.stepEvent) marks.unshift(0);
     const arrow = this.arrowOf(event);
     const [sign, cause] = this.causeOf(event);
     const results = event.kind === 'handler' ? this.resultsOf(event, changed) : [];

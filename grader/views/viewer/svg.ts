@@ -2,6 +2,7 @@
  * Draws rows as SVG, both at build time and in the browser. Colours and fonts are in `diagram.css`. Lengths are in
  * pixels.
  */
+import { STEP_MARK } from '../../engine/trace/describe.ts';
 import { markupOf, type Shape, shape, svgShape, textShape } from '../picture/markup.ts';
 import { pixelWidth } from '../picture/svg-text.ts';
 import { type Arrow, arrowOf, type Point, path } from './arrows.ts';
@@ -126,7 +127,10 @@ function symbolShapes({ sign }: Row, x: number, y: number, { left, words }: Layo
 function markShapes({ marks = [] }: Row, x: number, y: number): Shape[] {
   return marks.flatMap((mark, index) => {
     const centre = x - outerMarkOffset(marks) + MARK_SPACING * index;
-    return [circle('mark', centre, y, 9.5), textShape('number', centre, y + 4.5, String(mark))];
+    return [
+      circle('mark', centre, y, 9.5),
+      textShape('number', centre, y + 4.5, mark === 0 ? STEP_MARK : String(mark)),
+    ];
   });
 }
 

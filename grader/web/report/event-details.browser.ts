@@ -6,6 +6,7 @@ import {
   describeFact,
   describeNodeError,
   FACT_WIDTH,
+  STEP_MARK,
 } from '../../engine/trace/describe.ts';
 import type { HandlerEvent, Note, TraceEvent } from '../../engine/trace/events.ts';
 import type { Picture } from '../../engine/trace/picture.ts';
@@ -33,10 +34,14 @@ export const marksOf = (run: Run): number[] => factsOf(run).map(({ event }) => e
 
 export const markBadge = (factIndex: number) => html`<span class="badge">${factIndex + 1}</span>`;
 
+export const stepBadge = html`<span class="badge">${STEP_MARK}</span>`;
+
+export const violatedStepOf = (run: Run) => ('facts' in run ? run.violatedStep : undefined);
+
 export function eventAccount(run: Run, event: TraceEvent, ms: string, goTo: GoTo, context: LinkContext) {
   const badges = marksOf(run).map((marked, index) => (marked === event.n ? markBadge(index) : nothing));
   return html`<div class="event" aria-live="polite">
-    <h2>${badges}<span class="when">#${event.n}${ms === '' ? '' : ` · ${ms} ms`}</span>
+    <h2>${violatedStepOf(run)?.event === event.n ? stepBadge : nothing}${badges}<span class="when">#${event.n}${ms === '' ? '' : ` · ${ms} ms`}</span>
       ${causeOf(run, event, goTo)}</h2>
     ${event.kind === 'handler' ? [effectList(run, event, context), whyNoLines(run, event, context)] : nothing}
   </div>`;

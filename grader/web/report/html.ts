@@ -2,7 +2,7 @@
  * Self-contained pages: a report with its runs, and a single run. Each holds its data as JSON, which `page.browser.ts`
  * shows. Without JavaScript, it shows the same text as a terminal.
  */
-import type { Counterexample, GradeReport, OpenedRun, Verdict } from '../../grading/judge/report.ts';
+import type { Counterexample, Failure, GradeReport, OpenedRun, Verdict } from '../../grading/judge/report.ts';
 import { ownFilesOf, type Program } from '../../grading/loader/program.ts';
 import { escaped } from '../../views/picture/svg-text.ts';
 import { programName, shortLab } from '../../views/reports/commands.ts';
@@ -55,12 +55,15 @@ const RUN_MAX = 1_000_000;
 
 /** A huge run that was saved is left to the command that replays it, unless the page starts with it. */
 function withoutHugeRuns(report: GradeReport, first: string | undefined): GradeReport {
-  const failures = report.failures.map((failure) => {
-    const run = failure.counterexample;
-    if (failure.id === first || !run?.transcript || JSON.stringify(run.events).length <= RUN_MAX) return failure;
+  const smaller = <T extends Pick<Failure, 'counterexample'>>(it: T): T => {
+    const run = it.counterexample;
+    if (!run?.transcript || JSON.stringify(run.events).length <= RUN_MAX) return it;
     const { stage, ...rest } = run;
-    return { ...failure, counterexample: { ...rest, events: [], pictures: [] } };
-  });
+    return { ...it, counterexample: { ...rest, events: [], pictures: [] } };
+  };
+  const failures = report.failures.map((failure) =>
+    failure.id === first ? failure : { ...smaller(failure), ...(failure.harm && { harm: smaller(failure.harm) }) },
+  );
   return { ...report, failures };
 }
 

@@ -4,6 +4,7 @@ import { html, nothing } from 'lit-html';
 import type { GradeReport, PartResult, PropertyResult, TestResult } from '../../grading/judge/report.ts';
 import { isCutOff } from '../../grading/judge/verdict.ts';
 import { cappedPoints, capWords, chargeSentence, isListed, scoreSentences } from '../../views/reports/deductions.ts';
+import { unshownHarmWords } from '../../views/reports/harm.ts';
 import { metricWords } from '../../views/reports/metrics.ts';
 import { isWaiting } from '../../views/reports/next-step.ts';
 import {
@@ -40,10 +41,10 @@ export function scoreBoard(report: GradeReport) {
   return html`<h2 class="score"><b>${points}</b>${rest}</h2><ul class="parts">${parts}</ul>`;
 }
 
-/** How this grading differs from the one that counts. */
+/** Whether harm is missing, and how this grading differs from the one that counts. */
 export function scoreNotes(report: GradeReport, context: LinkContext) {
-  const sentences = requestSentences(report, showsCommands(context));
-  return sentences.length === 0 ? nothing : html`<p class="quiet">${sentences.join(' ')}</p>`;
+  const request = requestSentences(report, showsCommands(context)).join(' ');
+  return [...unshownHarmWords(report), request].map((it) => (it === '' ? nothing : html`<p class="quiet">${it}</p>`));
 }
 
 /** `more`: templates or sentences to go below the title. */

@@ -5,10 +5,12 @@ import type { SourceLine } from '../../engine/trace/provenance.ts';
 import type { Failure, GradeReport } from '../../grading/judge/report.ts';
 import { codeMarks, type LineMark } from '../../views/reports/code-marks.ts';
 import { folderOfLines } from '../../views/reports/commands.ts';
+import { consequenceEntries } from '../../views/reports/consequence.ts';
 import { remarkEntries, WARNINGS } from '../../views/reports/diagnostics.ts';
 import type { ShownLine } from '../../views/reports/entries.ts';
 import type { Run } from '../../views/reports/event-filter.ts';
 import { DEMONSTRATIONS, NOT_SHOWN } from '../../views/reports/experiments.ts';
+import { CONSEQUENCE, harmRunOf, isShownAsHarm } from '../../views/reports/harm.ts';
 import { type TopicSummary, topicSummary } from '../../views/reports/headline.ts';
 import { runOfTopic } from '../../views/reports/opened-run.ts';
 import { passedTestOf } from '../../views/reports/passed-run.ts';
@@ -28,7 +30,7 @@ import { ruleList, scoreBoard, scoreNotes, testList } from './points.browser.ts'
 import type { ReportHost, ShownReport } from './report-host.ts';
 import { printedList } from './run-summary.browser.ts';
 import { RunView } from './run-view.browser.ts';
-import { briefDetails, explanation, linesOfTopic, topicDetails } from './topic-details.browser.ts';
+import { briefDetails, explanation, linesOfTopic, savingOf, topicDetails } from './topic-details.browser.ts';
 import {
   checkedMarks,
   checkedPlace,
@@ -41,13 +43,15 @@ import {
   toneOf,
 } from './words.browser.ts';
 
-/** Something that the reader can choose: a topic, the run that was asked for, or a demonstration. */
+/** Something that the reader can choose: a topic, its consequence, the run that was asked for, or a demonstration. */
 interface Item extends TopicSummary {
   readonly id: string;
   readonly run: Run | undefined;
   readonly topic?: Topic;
   /** What is said about an item that is not a topic. */
   readonly entries?: TopicEntries;
+  /** For a consequence: the violated protocol step that it follows. */
+  readonly follows?: Failure;
 }
 
 /** An item, for another pane to show. */
@@ -66,6 +70,8 @@ export interface ReportPosition {
 
 /** The id of the item for `report.run`. No topic's id has a space. */
 const OPENED = 'opened run';
+
+const consequenceId = ({ id }: Failure): string => `consequence of ${id}`;
 
 export class ReportView {
   readonly hints = new HintLog(() => this.redraw());
@@ -112,7 +118,7 @@ export class ReportView {
       this.shown = { ...sanitised(data, true), files, baselines: given.baselines };
       const { report } = this.shown;
       const isAwaited = this.opening !== undefined && this.opening === openedTest(report);
-      if (given.report.tests !== this.grading) this.follow(report, before, isAwaited);
+      if (given.report.tests !== this.grading) this.follow(this.shown, before, isAwaited);
       this.grading = given.report.tests;
       this.draw();
       if (isAwaited) this.revealChosen();
@@ -199,7 +205,8 @@ export class ReportView {
   }
 
   /** Carries the reader's choice over to a new grading. `isAwaited`: it has the run that they asked for. */
-  private follow(report: GradeReport, before: GradeReport | undefined, isAwaited: boolean): void {
+  private follow(shown: ShownReport, before: GradeReport | undefined, isAwaited: boolean): void {
+    const { report } = shown;
     if (before !== undefined) this.isWaiting = false;
     const isUnanswered = report.failures.some((it) => it.id === this.request?.id && lacksRun(report, it));
     if (this.request && isUnanswered && report.sourceHash === before?.sourceHash) this.request.isAnswered = true;
@@ -210,7 +217,7 @@ export class ReportView {
     if (before?.asked.test && report.asked.test === null) this.wanted = undefined;
     const opened = openedTest(report);
     if (isAwaited || (opened !== undefined && opened !== (before && openedTest(before)))) this.wanted = OPENED;
-    const isListed = itemsOf(report, this.wanted).some(({ id }) => id === this.wanted);
+    const isListed = itemsOf(shown, this.wanted).some(({ id }) => id === this.wanted);
     if (!isListed && !isBlocked(report)) this.wanted = undefined;
     const isBroken = isBlocked(report) && report.sourceHash !== before?.sourceHash;
     this.chosen = isBroken && !isAwaited ? undefined : this.wanted;
@@ -242,9 +249,9 @@ export class ReportView {
     if (shown === undefined) return;
     const { report } = shown;
     const context = this.linkContext();
-    const items = itemsOf(report, id);
-    const demonstrations = items.filter((it) => it.topic === undefined && it.id !== OPENED);
-    const topics = items.filter((it) => !demonstrations.includes(it));
+    const items = itemsOf(shown, id);
+    const demonstrations = items.filter((it) => it.topic === undefined && it.follows === undefined && it.id !== OPENED);
+    const topics = items.filter((it) => !demonstrations.includes(it) && (it.id === id || !isRepeat(it, items)));
     const chosen = items.find((it) => it.id === id) ?? topics[0];
     const isLooking = this.lookFor(report, chosen?.topic);
     // Lines that were printed in another run could be confused with those of the chosen one.
@@ -292,10 +299,11 @@ export class ReportView {
     this.runView.goTo(event, place);
   }
 
-  private itemSection({ id, standing, title, text, topic }: Item, body: unknown) {
+  private itemSection({ id, standing, title, text, topic, follows }: Item, body: unknown) {
     const isChosen = body !== undefined;
     // The body of a failure starts by saying the same.
-    const isRepeated = isChosen && topic !== undefined && (topic.kind !== 'next-step' || topic.step.isAttempted);
+    const isFailure = topic ? topic.kind !== 'next-step' || topic.step.isAttempted : follows !== undefined;
+    const isRepeated = isChosen && isFailure;
     return html`<section class="item ${toneOf(standing)} ${isChosen ? 'chosen' : ''}">
       <h3><button type="button" aria-expanded=${isChosen} @click=${() => this.choose(id)}>
         ${markOf(standing)}<b>${title}</b><small>${topic?.part && `Part ${topic.part.id}`}</small>
@@ -324,7 +332,7 @@ export class ReportView {
     };
   }
 
-  private itemBody(shown: ShownReport, { run, topic, entries }: Item, isLooking: boolean) {
+  private itemBody(shown: ShownReport, { run, topic, entries, follows }: Item, isLooking: boolean) {
     const context = { ...this.linkContext(), topic };
     const goTo: GoTo = (event, place) => this.goTo(event, place);
     const hints = topic && this.host.hintsFor?.(topic);
@@ -336,14 +344,17 @@ export class ReportView {
       this.runView.goToStage();
     };
     const stageButton = html`<button type="button" @click=${showStage}>See it on the stage</button>`;
+    const step = topic?.kind === 'failure' && harmRunOf(topic.failure) ? topic.failure : undefined;
+    const consequenceButton =
+      step && html`<button type="button" @click=${() => this.choose(consequenceId(step))}>See the consequence</button>`;
     const actions = html`${hints && this.hints.cards(hints)}
       <div class="actions">
         ${run?.events.length ? runButton : nothing}${run?.stage ? stageButton : nothing}
-        ${hints && this.hints.button(hints)}
+        ${consequenceButton}${hints && this.hints.button(hints)}
         ${isLooking ? html`<span class="quiet" role="status">${LOOKING}</span>` : nothing}
       </div>`;
     if (topic !== undefined) return topicDetails(shown, topic, actions, goTo, context);
-    return entries ? explanation(entries, run, actions, goTo, context) : nothing;
+    return html`${follows && html`<p>${CONSEQUENCE}</p>`}${entries && explanation(entries, run, actions, goTo, context)}`;
   }
 }
 
@@ -362,10 +373,14 @@ const openedTest = ({ run }: GradeReport): string | undefined => (run?.isNamed ?
  * The failures that an unfinished part is expected to have are left out, unless one is `wanted`. A skeleton has only
  * its first step.
  */
-function itemsOf(report: GradeReport, wanted: string | undefined): Item[] {
+function itemsOf(shown: ShownReport, wanted: string | undefined): Item[] {
+  const { report } = shown;
   const items: Item[] = topicsOf(report, wanted)
     .filter((it, place) => place === 0 || it.id === wanted || !isUntouched(report))
-    .map((topic) => ({ ...topicSummary(report, topic), id: topic.id, topic, run: runOfTopic(report, topic) }));
+    .flatMap((topic) => [
+      { ...topicSummary(report, topic), id: topic.id, topic, run: runOfTopic(report, topic) },
+      ...(topic.kind === 'failure' ? consequenceItems(shown, topic.failure) : []),
+    ]);
   const { run } = report;
   if (run?.isNamed) {
     const text = report.tests.find(({ id }) => id === run.test)?.title ?? '';
@@ -379,6 +394,22 @@ function itemsOf(report: GradeReport, wanted: string | undefined): Item[] {
     else items.push({ ...item, text: title, run: demonstration, entries: demonstrationEntries(demonstration) });
   }
   return items;
+}
+
+function consequenceItems(shown: ShownReport, step: Failure): Item[] {
+  const run = harmRunOf(step);
+  if (run === undefined) return [];
+  const summary = { standing: 'violated', title: `Consequence: ${step.harm?.id}`, text: run.because } as const;
+  return [
+    { ...summary, id: consequenceId(step), run, entries: consequenceEntries(run, savingOf(shown)), follows: step },
+  ];
+}
+
+/** Whether it is a guarantee that an earlier item shows as the consequence of a step. */
+function isRepeat(item: Item, items: readonly Item[]): boolean {
+  const { topic } = item;
+  const earlier = items.slice(0, items.indexOf(item));
+  return topic?.kind === 'failure' && earlier.some(({ follows }) => follows && isShownAsHarm(topic.failure, follows));
 }
 
 function greeting(report: GradeReport) {

@@ -12,6 +12,7 @@ import { gradingOf } from '#dev/edited-solution';
 import { isInView } from '#dev/in-view';
 import { longRun } from '#dev/long-run';
 import { halfWay, skeleton } from '#dev/sample-endings';
+import { reportWithHarm } from '#dev/sample-harm';
 import { sampleReport, withDeductions } from '#dev/sample-reports';
 import type { Counterexample, GradeReport, OpenedRun, TestResult } from '../../grading/judge/report.ts';
 import { leftOut } from '../../grading/judge/verdict.ts';
@@ -417,4 +418,16 @@ test('a forged report adds no element, and at worst gets an error card', async (
     true,
     { isInjected: false, isDrawn: true, hasCard: false },
   ]);
+});
+
+test('a violated step leads to its consequence, in whose run both are marked', async () => {
+  const page = await visit(await renderHtml(reportWithHarm(), { runsFolder: 'runs' }));
+  const titles = await page.locator('.item h3 b').allTextContents();
+  expect(titles.slice(0, 3)).toEqual(['grant-order', 'Consequence: one-holder', 'every-request-granted']);
+  await page.getByRole('button', { name: 'See the consequence' }).click();
+  expect(await page.locator('.item.chosen').textContent()).toContain('replay runs/harm.lockstep');
+  expect(await page.locator('svg.rows .number').allTextContents()).toEqual(['!', '1', '2']);
+  await page.locator('.fact', { hasText: 'violates grant-order' }).click();
+  expect(await chosenEvent(page)).toMatch(/^!1#4 /);
+  expect(await accessibilityViolations(page)).toEqual([]);
 });

@@ -8,17 +8,20 @@ import { entry } from '../../views/reports/entries.ts';
 import { factsOf, type Run } from '../../views/reports/event-filter.ts';
 import { plainPage, plural, styleOf } from '../../views/reports/style.ts';
 import { endRows, roundCaption, waitCaptions } from '../../views/reports/wait-words.ts';
-import { markBadge } from './event-details.browser.ts';
+import { markBadge, stepBadge, violatedStepOf } from './event-details.browser.ts';
 import { entryList, type GoTo, type LinkContext, prose } from './words.browser.ts';
 
 export function factList(run: Run, goTo: GoTo) {
   if (run.events.length === 0) return nothing;
-  const facts = factsOf(run).map(
-    ({ event, text }, index) =>
-      html`<li><button type="button" class="fact" title="Go to this event" @click=${() => goTo(event)}>
-        ${markBadge(index)}<span><b>#${event}</b> ${prose(text)}</span>
-      </button></li>`,
-  );
+  const row = (badge: unknown, event: number, text: string) =>
+    html`<li><button type="button" class="fact" title="Go to this event" @click=${() => goTo(event)}>
+      ${badge}<span><b>#${event}</b> ${prose(text)}</span>
+    </button></li>`;
+  const step = violatedStepOf(run);
+  const facts = [
+    ...(step === undefined ? [] : [row(stepBadge, step.event, `violates ${step.id}`)]),
+    ...factsOf(run).map(({ event, text }, index) => row(markBadge(index), event, text)),
+  ];
   return facts.length === 0 ? nothing : html`<ul class="fact-list">${facts}</ul>`;
 }
 

@@ -3,7 +3,7 @@ import { html, nothing } from 'lit-html';
 import type { Failure } from '../../grading/judge/report.ts';
 import type { Problem } from '../../grading/loader/program.ts';
 import { shownLinesIn } from '../../views/reports/code-marks.ts';
-import { failureCommand, quoted, transcriptPath } from '../../views/reports/commands.ts';
+import { failureCommand, replayCommand, type Saving } from '../../views/reports/commands.ts';
 import { failedTestOf, rerunCommand, setupWords } from '../../views/reports/counterexample.ts';
 import { type Entry, entry, type Place, type ShownLine } from '../../views/reports/entries.ts';
 import type { Run } from '../../views/reports/event-filter.ts';
@@ -87,10 +87,12 @@ export function explanation(
     <div class="small-print">${entryList(smallPrint, context)}</div>`;
 }
 
-function commandEntries({ report, runsFolder }: ShownReport, failure: Failure): Entry[] {
+export const savingOf = ({ runsFolder }: ShownReport): Saving => ({ saved: runsFolder !== undefined, runsFolder });
+
+function commandEntries(shown: ShownReport, failure: Failure): Entry[] {
+  const { report } = shown;
   const test = failedTestOf(report, failure);
-  const transcript = runsFolder === undefined ? undefined : test?.counterexample.transcript;
-  const replay = transcript && `npx lockstep replay ${quoted(transcriptPath(transcript.name, runsFolder))}`;
+  const replay = test && replayCommand(test.counterexample, savingOf(shown));
   if (!test?.counterexample.events.length)
     return entry.command('To see it', replay ? `${replay} --open` : failureCommand(report, failure));
   return [...(replay ? entry.command('Replay', replay) : []), ...entry.command('Rerun', rerunCommand(report, test))];

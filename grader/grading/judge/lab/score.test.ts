@@ -52,14 +52,14 @@ const suite = [
 type Findings = { readonly [test: string]: { readonly [rule: string]: RuleVerdict } };
 
 /** Whatever `findings` does not mention has passed. */
-function score(findings: Findings, changes: object = {}, tests = suite) {
+function score(findings: Findings, changes: object = {}, tests = suite, kinds: { [rule: string]: object } = {}) {
   const judged = tests.map((it) => {
     const ids = 'properties' in it ? it.properties.map(({ id }) => id) : [];
     const ruleVerdicts = new Map(ids.map((id) => [id, findings[it.id]?.[id] ?? passed]));
     const result = { id: it.id, part: it.part, ...worstOf(ruleVerdicts.values()) };
     const failures = [...ruleVerdicts].flatMap(([id, { verdict, why }]) => {
       if (why === 'endless') return [limitFailure('endless', '')];
-      return verdict === 'violated' ? [ruleFailure(ruleOf(id) as Rule, '')] : [];
+      return verdict === 'violated' ? [{ ...ruleFailure(ruleOf(id) as Rule, ''), ...kinds[id] }] : [];
     });
     return { result, ruleVerdicts, failures } as unknown as JudgedTest;
   });
@@ -147,7 +147,15 @@ describe('a safety violation', () => {
   test('caps its part and those that build on it, also indirectly, at half, rounded up', () => {
     const scored = score({ a1: { vote: wrong } });
     expect(scored.map(({ points }) => points)).toEqual([15, 20, 30, 8]);
-    expect(scored[3]?.cap).toEqual({ cause: 'safety', part: 'A', rule: 'vote', harm: null, percent: 50, points: 8 });
+    expect(scored[3]?.cap).toEqual({
+      cause: 'safety',
+      part: 'A',
+      rule: 'vote',
+      harm: null,
+      percent: 50,
+      points: 8,
+      atStake: 7,
+    });
     expect(scored[0]?.properties.map(({ points }) => points)).toEqual([0, 20, 4, 0]);
   });
 
@@ -176,6 +184,35 @@ describe('a safety violation', () => {
     const properties = [ruleOf('vote'), { ...ruleOf('elect'), class: 'safety', isGuarantee: true }];
     const tests = [{ ...storm('a1', 'A'), properties } as unknown as Test, storm('a2', 'A', 'elect')];
     expect(score({ a1: { vote: wrong, elect: wrong } }, {}, tests)[0]?.cap?.rule).toBe('elect');
+  });
+});
+
+describe('a violation without harm', () => {
+  const atStake = (...args: Parameters<typeof score>) => score(...args).map(({ cap }) => cap?.atStake);
+
+  test('puts at stake only the points that no other cap takes', () => {
+    expect(atStake({ a1: { vote: wrong } })).toEqual([9, 20, undefined, 7]);
+    const withHarmInB = atStake({ a1: { vote: wrong }, b: { commit: wrong } }, {}, suite, {
+      commit: { isGuarantee: true },
+    });
+    expect(withHarmInB).toEqual([9, undefined, undefined, undefined]);
+    expect(atStake({ a1: { vote: wrong, elect: wrong } })[0]).toBeUndefined();
+  });
+
+  test('may be that of a guarantee, next to our peers', () => {
+    const capWith = (vote: object) => score({ a1: { vote: wrong } }, {}, suite, { vote })[0]?.cap;
+    expect(capWith({ isGuarantee: true, hasOurPeers: true })).toMatchObject({ harm: null, hasOurPeers: true });
+    expect(capWith({ hasOurPeers: true })?.hasOurPeers).toBeUndefined();
+    expect(capWith({ isGuarantee: true })?.hasOurPeers).toBeUndefined();
+  });
+
+  test('is listed if only harm would make it cap', () => {
+    const uncapped = (kinds: { [rule: string]: object }) =>
+      score({ a1: { vote: wrong }, b: { commit: wrong } }, {}, suite, kinds)[0]?.uncappedSteps;
+    const vote = { capsOnlyWithHarm: true };
+    expect(uncapped({ vote })).toEqual(['vote']);
+    expect(uncapped({ vote, commit: { isGuarantee: true, afterSteps: ['vote'] } })).toBeUndefined();
+    expect(uncapped({})).toBeUndefined();
   });
 });
 

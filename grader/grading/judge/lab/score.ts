@@ -43,6 +43,8 @@ interface Grading {
   readonly rules: ReadonlyMap<string, Rule>;
   /** The ids of the parts that pay for runs that do not end. */
   readonly endless: readonly string[];
+  /** Treats every safety rule as if it capped only with harm, to find out what the others cost. */
+  readonly demandsHarm?: boolean;
 }
 
 type Part = Manifest['parts'][number];
@@ -54,6 +56,17 @@ export function scoreParts(manifest: Manifest, tests: readonly Test[], judged: r
   for (const test of tests) for (const rule of rulesOf(test)) if (!rules.has(rule.id)) rules.set(rule.id, rule);
   const endless = chargedForEndless(manifest, tests, judged).map(({ id }) => id);
   const grading = { manifest, tests, judged, rules, endless };
+  const parts = scoredParts(grading);
+  if (!parts.some(({ cap }) => cap?.harm === null)) return parts;
+  const lenient = scoredParts({ ...grading, demandsHarm: true });
+  return parts.map((part, place) => {
+    const atStake = (lenient[place]?.points ?? 0) - part.points;
+    return part.cap !== null && atStake > 0 ? { ...part, cap: { ...part.cap, atStake } } : part;
+  });
+}
+
+function scoredParts(grading: Grading): PartResult[] {
+  const { manifest } = grading;
   const parts: PartResult[] = [];
   for (const part of manifest.parts) {
     const { id, title, bonus = false } = part;
@@ -67,8 +80,10 @@ export function scoreParts(manifest: Manifest, tests: readonly Test[], judged: r
     const bases = parts.filter((it) => buildsOn.includes(it.id));
     const cap = capOf(grading, part, of, [...properties, ...violations], bases);
     const points = pointsOf({ properties, charges, cap });
+    const uncappedSteps = uncappedStepsOf(grading, id, [...properties, ...violations]);
+    const scored = { id, title, bonus, buildsOn, points, of, properties, charges, cap };
     if (properties.length + charges.length > 0)
-      parts.push({ id, title, bonus, buildsOn, points, of, properties, charges, cap });
+      parts.push(uncappedSteps.length === 0 ? scored : { ...scored, uncappedSteps });
   }
   return parts;
 }
@@ -159,13 +174,16 @@ function causeOfCap(
   const unsafe = rules
     .filter((rule) => rule.class === 'safety' && isViolated(rule))
     .map(({ id }) => ({ rule: id, harm: harmOf(grading.judged, id)?.id ?? null }))
-    .filter(({ rule, harm }) => harm !== null || !needsHarm(grading, part, rule));
+    .filter(({ rule, harm }) => harm !== null || !(grading.demandsHarm || needsHarm(grading, part, rule)));
   const clearest =
     unsafe.find(({ rule, harm }) => harm === rule) ??
     unsafe.find(({ harm }) => harm !== null) ??
     unsafe.find(({ rule }) => ruleOf(grading, rule).isGuarantee) ??
     unsafe[0];
-  if (clearest !== undefined) return { cause: 'safety', part, ...clearest };
+  if (clearest !== undefined) {
+    const hasOurPeers = clearest.harm === null && isViolatedGuarantee(grading.judged, clearest.rule);
+    return { cause: 'safety', part, ...clearest, ...(hasOurPeers && { hasOurPeers }) };
+  }
   const results = grading.judged.flatMap(({ result }) => (result.part === part ? [result] : []));
   if (results.some(({ verdict }) => verdict === 'threw')) return { cause: 'exception', part, rule: null };
   // A stop keeps the tests of other parts from running, so without a cap in each it would hide their bugs for free.
@@ -176,6 +194,15 @@ function causeOfCap(
 /** A failure that shows the harm of violating this safety rule, in a test of any part. */
 export const harmOf = (judged: readonly JudgedTest[], rule: string): TestFailure | undefined =>
   judged.flatMap(({ failures }) => failures).find((failure) => showsHarmOf(rule, failure));
+
+const isViolatedGuarantee = (judged: readonly JudgedTest[], rule: string): boolean =>
+  judged.some(({ failures }) => failures.some(({ id, isGuarantee }) => id === rule && isGuarantee));
+
+function uncappedStepsOf(grading: Grading, part: string, rules: readonly PropertyResult[]): string[] {
+  if (grading.manifest.safetyCap === 100) return [];
+  const violated = rules.filter(isViolated).map(({ id }) => id);
+  return violated.filter((id) => needsHarm(grading, part, id) && harmOf(grading.judged, id) === undefined);
+}
 
 /** Whether all violations of the rule that count against this part cap it only with harm. */
 function needsHarm({ manifest, judged }: Grading, part: string, rule: string): boolean {

@@ -8,6 +8,7 @@ import { ownFilesOf, type Program } from '../../../grading/loader/program.ts';
 import { type Content, type Files, underFolder } from '../../../student/hand-in/files.ts';
 import { escaped } from '../../../views/picture/svg-text.ts';
 import { shortLab } from '../../../views/reports/commands.ts';
+import { savedRunsOf } from '../../../views/reports/harm.ts';
 import { renderJson } from '../../../views/reports/json.ts';
 import { hang } from '../../../views/reports/layout.ts';
 import { plainPage } from '../../../views/reports/style.ts';
@@ -87,7 +88,7 @@ export async function feedbackOf(
       ],
     ]);
   }
-  const transcripts = report.failures.flatMap(({ counterexample }) => counterexample?.transcript ?? []);
+  const transcripts = savedRunsOf(report).flatMap(({ transcript }) => transcript ?? []);
   if (transcripts.length > 0)
     remarks.push(
       'feedback.html has a counterexample for each failure, or the command that opens it. ' +

@@ -1,10 +1,11 @@
 /** A student's report, reduced to what the class tables need and what a person should review. */
 
-import { harmless } from '../../../engine/trace/text.ts';
+import { groupBy } from '../../../engine/base/groups.ts';
+import { harmless, listOf } from '../../../engine/trace/text.ts';
 import { GAVE_UP } from '../../../grading/compiler/source-file.ts';
 import { isOpen } from '../../../grading/judge/lab/score.ts';
 import type { GradeReport, PartResult } from '../../../grading/judge/report.ts';
-import { verdictWords } from '../../../views/reports/style.ts';
+import { plural, verdictWords } from '../../../views/reports/style.ts';
 import type { Grade, Work } from '../gradebook/grade.ts';
 import type { Submission } from '../submissions/submission.ts';
 
@@ -40,6 +41,7 @@ export const concerns = {
   overridden: ['override', 'An override is lower than the points from the tests'],
   copy: ['near-copy', 'Near-copies. Their points are unchanged; similarity.txt says where to look'],
   stopped: ['stopped', 'The program had to be stopped. This may depend on the machine, so the next run will retry'],
+  unproven: ['no harm shown', 'Capped for a safety violation, but no run shows harm. The design may be safe'],
   open: ['not established', 'Points are missing, but no mistake was found in that part'],
   rejected: ['cannot run', 'Files that cannot run. Their tests earn no points, even if the mistake is small'],
   zero: ['no points', 'No points at all. This may be the skeleton, or the wrong version'],
@@ -69,11 +71,11 @@ export interface Result extends Omit<Submission, 'found' | 'versions'> {
 export type Policy = (work: Work) => Grade;
 
 /** What the tests say about one program. */
-export type Tested = (Score & Pick<GradeReport, 'problems' | 'unstarted'>) | NoGrade;
+export type Tested = (Score & Pick<GradeReport, 'problems' | 'unstarted' | 'harmSearchRuns'>) | NoGrade;
 
 /** `counted`: the ids of the parts that count, if not all do. The others were tested because they can cap these. */
 export function testedOf(report: GradeReport, counted: readonly string[] | undefined): Tested {
-  const { points, of, bonus, bonusOf, problems, unstarted } = report;
+  const { points, of, bonus, bonusOf, problems, unstarted, harmSearchRuns } = report;
   const others = report.parts.filter(({ id }) => counted?.includes(id) === false);
   const uncounted = (field: 'points' | 'of', isBonus: boolean) =>
     others.reduce((sum, part) => sum + (part.bonus === isBonus ? part[field] : 0), 0);
@@ -85,6 +87,7 @@ export function testedOf(report: GradeReport, counted: readonly string[] | undef
     parts: report.parts.filter((it) => !others.includes(it)),
     problems,
     unstarted,
+    ...(harmSearchRuns !== undefined && { harmSearchRuns }),
   };
 }
 
@@ -162,7 +165,7 @@ function rosterConcerns(submission: Submission, grade: Grade): Concern[] {
 }
 
 function programConcerns(
-  { points, bonus, parts, problems, unstarted }: Exclude<Tested, NoGrade>,
+  { points, bonus, parts, problems, unstarted, harmSearchRuns }: Exclude<Tested, NoGrade>,
   upload: Submission['found'],
 ): Concern[] {
   // The others have concerns of their own.
@@ -172,6 +175,7 @@ function programConcerns(
     // Otherwise the skeleton's own mistakes would put everyone who skips a bonus part up for review.
     return unstarted.includes(part.id) ? ofPart.filter(({ kind }) => kind !== 'hidden') : ofPart;
   });
+  found.push(...capConcerns(parts, harmSearchRuns));
   if (points + bonus === 0 && first)
     found.push({ kind: 'zero', text: `${first.id}, ${verdictWords[first.verdict]}: ${first.because}` });
   const firstInEachFile = problems.filter((it, place) => problems.findIndex(({ file }) => file === it.file) === place);
@@ -182,6 +186,28 @@ function programConcerns(
     for (const text of upload.remarks) found.push({ kind: 'ignored', text });
   }
   return found;
+}
+
+/** One for each violation whose cap has no harm to show, and takes points that no other cap would. */
+function capConcerns(parts: readonly PartResult[], harmSearchRuns: number | undefined): Concern[] {
+  const caps = parts.flatMap(({ id, cap }) => (cap?.atStake ? { ...cap, atStake: cap.atStake, capped: id } : []));
+  const search =
+    harmSearchRuns === undefined
+      ? 'There was no search for harm beyond the tests.'
+      : `The search for harm made ${plural(harmSearchRuns, 'run')}.`;
+  return [...groupBy(caps, ({ part, rule }) => `part ${part}, ${rule}`)].map(([cause, group]) => {
+    const [cap] = group;
+    const found = parts.find(({ id }) => id === cap?.part);
+    const rule = found && [...found.properties, ...found.charges].find(({ id }) => id === cap?.rule);
+    const shares = group.map(({ capped, atStake }) => `${plural(atStake, 'point')} in part ${capped}`);
+    const sentences = [
+      `${cause}: the cap costs ${listOf(shares)}.`,
+      rule?.because,
+      cap?.hasOurPeers && 'This guarantee fails only next to nodes that the test provides.',
+      search,
+    ];
+    return { kind: 'unproven', text: sentences.filter(Boolean).join(' ') };
+  });
 }
 
 function partConcerns({ id, properties, cap }: PartResult): Concern[] {

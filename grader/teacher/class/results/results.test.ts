@@ -1,6 +1,7 @@
 import { parse } from 'csv-parse/sync';
 import { describe, expect, test } from 'vitest';
 import { cannotRun, halfWay, nodeErrors, unusable } from '#dev/sample-endings';
+import { reportWithHarm, withCap } from '#dev/sample-harm';
 import { sampleReport, withDeductions } from '#dev/sample-reports';
 import type { Manifest } from '../../../grading/course/manifest.ts';
 import type { GradeReport } from '../../../grading/judge/report.ts';
@@ -239,4 +240,31 @@ test('feedback on a split lab says which parts count', async () => {
     (await feedbackOf(lab, of('Ada', '1', testedOf(half, parts)), half)).get('feedback.txt');
   expect(await textFor(['B'])).toContain(`only for part B, where you have ${half.parts[1]?.points} of`);
   expect(await textFor()).not.toContain('This grade is only for');
+});
+
+describe('harm', () => {
+  test('a cap without it is up for review, if it costs points', () => {
+    const concernsWith = (cap: object) =>
+      of('Ada', '1', testedOf({ ...withCap(reportWithHarm(), cap), harmSearchRuns: 900 }, undefined)).concerns.filter(
+        ({ kind }) => kind === 'unproven',
+      );
+    expect(concernsWith({ harm: null, atStake: 7 }).map(({ text }) => text)).toEqual([
+      expect.stringMatching(/^part B, grant-order: the cap costs 7 points in part B\. p1 grants .* made 900 runs\.$/),
+    ]);
+    expect([{ harm: null }, { harm: 'one-holder' }, {}].flatMap(concernsWith)).toEqual([]);
+  });
+
+  test('feedback has the run that shows it', async () => {
+    const files = await feedbackOf(lab, of('Ada', '1', half), reportWithHarm());
+    expect(files.get('feedback.txt')).toContain('npx lockstep replay runs/harm.lockstep');
+    expect(files.get('runs/harm.lockstep')).toEqual(Buffer.from('BBBB', 'base64'));
+  });
+
+  test('an autograder draws it once, under the step', () => {
+    const { tests } = gradescopeResults(reportWithHarm());
+    const outputOf = (rule: string) => tests.find(({ name }) => name.endsWith(rule))?.output;
+    expect(outputOf('grant-order')).toMatch(/Consequence.*violates grant-order\n/s);
+    expect(outputOf('grant-order')).not.toContain('lockstep replay');
+    expect(outputOf('one-holder')).toMatch(/shown as the consequence of grant-order\.$/);
+  });
 });

@@ -1,0 +1,87 @@
+/** What a report says about harm: a violated guarantee among the program's own nodes, after a violated step. */
+import { listOf } from '../../engine/trace/text.ts';
+import type { Counterexample, Failure, GradeReport, PartResult } from '../../grading/judge/report.ts';
+import { type Entry, entry } from './entries.ts';
+import { plural } from './style.ts';
+
+export const isSameRun = (a: Counterexample, b: Counterexample): boolean =>
+  JSON.stringify(a.events) === JSON.stringify(b.events);
+
+/** The run that shows the harm of this step, unless that is the step's own counterexample. */
+export function harmRunOf({ counterexample: own, harm }: Failure): Counterexample | undefined {
+  const run = harm?.counterexample;
+  return run?.events.length && !(own && isSameRun(own, run)) ? run : undefined;
+}
+
+/** Whether the harm of `step` is this failure, and the failure has no other run to show. */
+export function isShownAsHarm({ id, test, counterexample }: Failure, step: Failure): boolean {
+  const { harm } = step;
+  const run = harmRunOf(step);
+  if (run === undefined || id === step.id || id !== harm?.id || test !== harm.test) return false;
+  return !counterexample?.events.length || isSameRun(counterexample, run);
+}
+
+/** The runs that a report's commands replay. */
+export const savedRunsOf = ({ failures }: Pick<GradeReport, 'failures'>): Counterexample[] => [
+  ...failures.flatMap(({ counterexample }) => counterexample ?? []),
+  ...failures.flatMap(({ harm }) => harm?.counterexample ?? []),
+];
+
+/** For the step's own explanation. It leaves the details to the run, if that is shown. */
+export function harmEntries(failure: Failure): Entry[] {
+  const { id, harm, counterexample: own } = failure;
+  if (harm === undefined) return [];
+  // A rule that stands for those of an earlier lab has both steps and guarantees.
+  const guarantee = harm.id === id ? 'a guarantee' : `the guarantee ${harm.id}`;
+  if (harmRunOf(failure) !== undefined)
+    return entry.sentence('Harm', `Your own nodes can go on to violate ${guarantee}. See the consequence below.`);
+  const isOwn = own && harm.counterexample?.events.length;
+  const where = isOwn ? 'This run also violates' : `In a run of ${harm.test}, your own nodes go on to violate`;
+  return entry.sentence('Harm', `${where} ${guarantee}: ${harm.because}`);
+}
+
+/** Introduces the run of `harmRunOf`. One event follows the other, but nothing has shown that it is the cause. */
+export const CONSEQUENCE =
+  'This is why the rule matters. In this run, your own nodes violate it, and then a guarantee.';
+
+/** A paragraph on the safety violations without shown harm, and what they mean for the points. Empty without any. */
+export function unshownHarmWords(report: GradeReport): string[] {
+  const { asked, lesson, unstarted, seeds } = report;
+  if (asked.test !== null) return [];
+  const parts = report.parts.filter(({ id }) => !unstarted.includes(id) && !lesson?.waiting.includes(id));
+  const caps = [...new Set(parts.flatMap(capSentence))];
+  const steps = [...new Set(parts.flatMap(({ uncappedSteps = [] }) => uncappedSteps))];
+  if (caps.length + steps.length === 0) return [];
+  const mayAppeal = caps.length > 0 && seeds.kind !== 'quick';
+  const sentences = [
+    ...caps,
+    ...(steps.length === 0 ? [] : [uncappedSentence(steps)]),
+    searchSentence(report, steps.length > 0),
+    ...(mayAppeal ? ['If you can explain why your design is safe, that is a reason to appeal the cap.'] : []),
+  ];
+  return [sentences.join(' ')];
+}
+
+function capSentence({ cap }: PartResult): string[] {
+  if (cap?.harm !== null) return [];
+  if (cap.hasOurPeers)
+    return [
+      `No run shows that your own nodes violate the guarantee ${cap.rule}: it fails only next to nodes that the ` +
+        'test provides. It still caps your points, because those do only what the specification allows.',
+    ];
+  return [
+    `No run shows harm from violating ${cap.rule}: in none do your own nodes go on to violate a guarantee. It still ` +
+      'caps your points, because the harm of such a mistake can be too rare for any test to find.',
+  ];
+}
+
+const uncappedSentence = (steps: readonly string[]): string =>
+  `Violating ${listOf(steps)} costs only the points for ${steps.length === 1 ? 'that rule' : 'those rules'}. ` +
+  'There is no cap for it, because no run shows that your own nodes go on to violate a guarantee.';
+
+function searchSentence({ seeds, harmSearchRuns }: GradeReport, mayCap: boolean): string {
+  if (harmSearchRuns !== undefined) return `Besides the tests, ${plural(harmSearchRuns, 'run')} searched for harm.`;
+  if (seeds.kind !== 'quick') return 'Only the tests were run: there was no further search for harm.';
+  const cap = mayCap ? ', and then there is a cap' : '';
+  return `A quick run does not search for harm. A full run may still find some${cap}.`;
+}
