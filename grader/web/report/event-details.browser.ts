@@ -40,8 +40,9 @@ export const violatedStepOf = (run: Run) => ('facts' in run ? run.violatedStep :
 
 export function eventAccount(run: Run, event: TraceEvent, ms: string, goTo: GoTo, context: LinkContext) {
   const badges = marksOf(run).map((marked, index) => (marked === event.n ? markBadge(index) : nothing));
+  if (violatedStepOf(run)?.event === event.n) badges.unshift(stepBadge);
   return html`<div class="event" aria-live="polite">
-    <h2>${violatedStepOf(run)?.event === event.n ? stepBadge : nothing}${badges}<span class="when">#${event.n}${ms === '' ? '' : ` · ${ms} ms`}</span>
+    <h2>${badges}<span class="when">#${event.n}${ms === '' ? '' : ` · ${ms} ms`}</span>
       ${causeOf(run, event, goTo)}</h2>
     ${event.kind === 'handler' ? [effectList(run, event, context), whyNoLines(run, event, context)] : nothing}
   </div>`;

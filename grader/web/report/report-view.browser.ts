@@ -354,7 +354,8 @@ export class ReportView {
         ${isLooking ? html`<span class="quiet" role="status">${LOOKING}</span>` : nothing}
       </div>`;
     if (topic !== undefined) return topicDetails(shown, topic, actions, goTo, context);
-    return html`${follows && html`<p>${CONSEQUENCE}</p>`}${entries && explanation(entries, run, actions, goTo, context)}`;
+    const introduction = follows && html`<p>${CONSEQUENCE}</p>`;
+    return html`${introduction}${entries && explanation(entries, run, actions, goTo, context)}`;
   }
 }
 
