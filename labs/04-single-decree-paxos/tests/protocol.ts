@@ -98,6 +98,12 @@ export const acceptedIn = (message: messages.PaxosMessage): messages.Proposal | 
 
 export const keyOf = ({ n, value }: messages.Proposal): string => `${n} ${value}`;
 
+/** The inverse of `keyOf`. */
+export const proposalOf = (key: string): messages.Proposal => ({
+  n: Number.parseInt(key, 10),
+  value: key.slice(key.indexOf(' ') + 1),
+});
+
 export const show = (proposal: messages.Proposal | null): string =>
   proposal === null ? 'nothing' : `proposal ${proposal.n} (${showName(proposal.value)})`;
 

@@ -97,7 +97,7 @@ export const modelChecks: readonly Test[] = [
     title: 'every schedule for three servers in one term, with all messages and a crash between any two effects',
     ...servers(3),
     crashes: { most: 1 },
-    properties: [raft.electionSafety, raft.oneVotePerTerm, raft.survivesCrashes],
+    properties: [raft.electionSafety, raft.voteKept, raft.oneVotePerTerm, raft.survivesCrashes],
     prunes: [termsUpTo(1)],
     bounds: { states: 100_000 },
   }),

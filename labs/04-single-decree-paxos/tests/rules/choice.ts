@@ -26,6 +26,7 @@ import {
   learnedIn,
   majorityOf,
   type PaxosTypes,
+  proposalOf,
 } from '../protocol.ts';
 
 const { property } = typed<PaxosTypes>();
@@ -75,7 +76,7 @@ export function count(state: Choice, fact: Facts<PaxosTypes>['send']): Choice['c
 export const acceptedByHalf = ({ votes, half }: Choice): string[] =>
   Object.entries(votes)
     .filter(([, acceptors]) => Object.keys(acceptors).length >= half)
-    .map(([proposal]) => proposal.slice(proposal.indexOf(' ') + 1));
+    .map(([proposal]) => proposalOf(proposal).value);
 
 /** `Choice`, and what is needed to say who may be at fault. */
 interface Suspects extends Choice {

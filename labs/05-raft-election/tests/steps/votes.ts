@@ -145,7 +145,7 @@ const follow = lessonStep('A4', 'Follow', 'server.ts', [
       says('p1', heartbeat(6)),
       keeps({ votedFor: 'p1' }, 's1 received a heartbeat from the term in which it had voted'),
     ],
-    [raft.oneVotePerTerm],
+    [raft.oneVotePerTerm, raft.voteKept],
   ),
   check(
     'Following an old leader',

@@ -52,7 +52,7 @@ const removeYourself = lessonStep('C1', 'Remove yourself', 'server.ts', [
   check(
     'How to step down',
     voters('s1 s2'),
-    [raft.statusAgrees, raft.oneVotePerTerm],
+    [raft.statusAgrees, raft.oneVotePerTerm, raft.voteKept],
     [
       expectServing,
       requests('s1', leaves, 1),

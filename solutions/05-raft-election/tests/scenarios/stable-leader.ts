@@ -1,5 +1,5 @@
 /** Lab 05, part D: pre-vote, stickiness and the quorum check, and the network faults that they are designed for. */
-import { type NodeId, type PlannedWorld, script, type Test, times } from '#course';
+import { type NodeId, type PlannedWorld, script, type Test, times, unscored } from '#course';
 import * as raft from '#lab/05-raft-election';
 
 const { amongScripted, appendReply, heartbeat, partD, preVote, preVoteReply, requestVote, says, stands } = raft;
@@ -176,6 +176,15 @@ export const stableLeaderTests: readonly Test[] = [
     properties: [raft.checkQuorum, raft.preVoteFirst, ...raft.earlierParts],
     world: partitioned(['s2', 's3'], ['s1'], true),
     script: [],
+  }),
+
+  partD.scenario({
+    id: 'rival-after-resigning',
+    title: 'a leader that nobody answers steps down, and is asked by a rival in the same term',
+    ownRule: raft.checkQuorum,
+    properties: [raft.checkQuorum, unscored(raft.oneVotePerTerm)],
+    world: amongScripted(3, 1000, { checkQuorum: true }),
+    script: [raft.wins(1), may(raft.becomes('s1', 'follower', 1), 600), says('p2', requestVote(1))],
   }),
 
   partD.scenario({

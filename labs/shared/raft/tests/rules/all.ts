@@ -3,7 +3,7 @@ import { type AnyProperty, inherited, type KeptRules, keptRules } from '#course'
 import { candidateAsks, electedByMajority, logReported, majorityWins } from './candidates.ts';
 import { followsFigure2 } from './figure-2.ts';
 import { heartbeats, heartbeatsOnTime, leaderInTheEnd, leaderStays } from './leaders.ts';
-import { electionSafety, oneVotePerTerm, survivesCrashes, termStoredFirst } from './safety.ts';
+import { electionSafety, oneVotePerTerm, survivesCrashes, termStoredFirst, voteKept } from './safety.ts';
 import { staleTermRefused, statusAgrees, stepsDown } from './terms.ts';
 import { electionStarts, noEarlyElection, noLateElection } from './timeouts.ts';
 import { freshLogAccepted, requestsAnswered, staleLogRefused } from './voters.ts';
@@ -16,6 +16,7 @@ export const voteRules: readonly AnyProperty[] = [
   majorityWins,
   requestsAnswered,
   oneVotePerTerm,
+  voteKept,
   survivesCrashes,
   electionSafety,
   statusAgrees,

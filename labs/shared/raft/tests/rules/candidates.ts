@@ -1,5 +1,5 @@
 /** How an election starts, and when it is won (§5.2). */
-import { causeOf, type NodeId, sentIn, typed, violationKind } from '#course';
+import { causeOf, type NodeId, sentIn, type Tracker, typed, violationKind } from '#course';
 import type { PreVote, RequestVote } from '../../messages.ts';
 import { misreportedLog } from '../causes/logs.ts';
 import { falseHeartbeat, falseWin, wrongTerm } from '../causes/votes.ts';
@@ -104,6 +104,21 @@ export const winsWithoutQuorum = violationKind(
     `${node} becomes leader of term ${term}, with these votes: ${describeVotes(votes, cluster)}.`,
 );
 
+/** A server's latest election. A crash does not undo it: a leader may resume its term, as in openraft. */
+interface Campaign {
+  readonly term: number;
+  readonly voters: Set<NodeId>;
+  isWon: boolean;
+}
+
+const newCampaign = (node: NodeId, term: number): Campaign => ({ term, voters: new Set([node]), isWon: false });
+
+/** Unlike a rule's `memory`, this one outlives a crash. */
+const campaigner: Tracker<Server<Campaign>, RaftTypes> = {
+  ...serverWithoutLog,
+  initial: (node, context) => ({ ...serverWithoutLog.initial(node, context), memory: newCampaign(node, 0) }),
+};
+
 export const electedByMajority = nodeRule({
   id: 'elected-by-majority',
   class: 'safety',
@@ -112,12 +127,16 @@ export const electedByMajority = nodeRule({
   cause: [causeOf(winsWithoutQuorum, falseWin), falseHeartbeat],
   lecture: 'elections',
   goal: 'a candidate wins',
-  perNode: serverWithoutLog,
-  memory: noVotes,
+  perNode: campaigner,
   on: {
-    handled: eachHandler((handler, server) => {
+    // A vote counts even if a crash cuts off the handler that receives it.
+    deliver({ from, message }, { memory }: Server<Campaign>) {
+      if (message.type === 'voteReply' && message.granted && message.term === memory.term) memory.voters.add(from);
+    },
+    handled: eachHandler((handler, server: Server<Campaign>) => {
       const { node, sends, before, after } = handler;
-      const { yes } = countVotes(handler, server);
+      if (server.memory.term !== after.term) server.memory = newCampaign(node, after.term);
+      const campaign = server.memory;
       const wins = becomesLeader(handler);
       if (!wins && after.role === 'leader') return false;
       const heartbeat = wins
@@ -126,12 +145,13 @@ export const electedByMajority = nodeRule({
       if (!wins && heartbeat === undefined) return false;
       if (before.role === 'leader' && before.term === after.term) return false;
       const cluster = configurationIn(before, server);
-      if (isQuorum(cluster, (id) => yes.has(id))) return wins;
+      campaign.isWon ||= isQuorum(cluster, (id) => campaign.voters.has(id));
+      if (campaign.isWon) return wins;
       if (heartbeat !== undefined) {
         const description = `${node} is ${after.role} in term ${after.term}, which it has not won, but sends heartbeats.`;
         return forbiddenMessage(handler, heartbeat.message, description);
       }
-      const election = { node, term: after.term, votes: [...yes], cluster };
+      const election = { node, term: after.term, votes: [...campaign.voters], cluster };
       return wrongStatus(handler, 'role', { isNot: 'leader' }, winsWithoutQuorum(election));
     }),
   },

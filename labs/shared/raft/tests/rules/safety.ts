@@ -20,16 +20,9 @@ import {
   strayHeartbeat,
   unstoredState,
 } from '../causes/votes.ts';
-import {
-  describeState,
-  hardStateOf,
-  isFromLeader,
-  isJudged,
-  isYes,
-  preparedState,
-  type RaftTypes,
-} from '../protocol.ts';
+import { describeState, hardStateOf, isFromLeader, isJudged, preparedState, type RaftTypes } from '../protocol.ts';
 import { figure2 } from './figure-2.ts';
+import { followCrash, followWrite, preparedLog, type Stored, termAt } from './stored-log.ts';
 
 const { property } = typed<RaftTypes>();
 
@@ -159,32 +152,60 @@ function casts(votes: Votes, fact: Act, currentTerm: number, votedFor: NodeId) {
   return changed ?? votes;
 }
 
-export const oneVotePerTerm = property<Votes>({
+function followSend(votes: Votes, fact: Facts<RaftTypes>['send']) {
+  const votedFor = voteIn(fact);
+  return votedFor === undefined ? votes : casts(votes, fact, fact.message.term, votedFor);
+}
+
+const followStatus = (votes: Votes, fact: Facts<RaftTypes>['status']) =>
+  fact.after?.role === 'leader' ? casts(votes, fact, fact.after.term, fact.node) : votes;
+
+const ofVotes = {
   id: 'one-vote-per-term',
   class: 'safety',
   rule: 'A server’s vote counts for at most one candidate per term, including itself, and is kept while it counts.',
   source: 'Raft §5.2',
+  lecture: 'votes',
+  kind: 'always',
+  initial: (): Votes => ({ latest: {}, leaders: {}, exercised: false }),
+  goal: 'a server votes for another server',
+  exercised: ({ exercised }: Votes) => exercised,
+} as const;
+
+/** The votes that a server casts. */
+export const oneVotePerTerm = property<Votes>({
+  ...ofVotes,
+  cause: [causeOf(votesTwice, strayHeartbeat), causeOf(votesTwice, forgottenVote)],
+  on: { send: followSend, status: followStatus },
+});
+
+/**
+ * The vote that it stores. A server that votes only when a request raises its term never reads that record, so it can
+ * overwrite it safely.
+ */
+export const voteKept = property<Votes>({
+  ...ofVotes,
+  capsOnlyWithHarm: true,
   cause: [
     causeOf([votesTwice, erasesVote], strayHeartbeat),
     causeOf(votesTwice, forgottenVote),
     causeOf(erasesVote, erasedVote),
   ],
-  lecture: 'votes',
-  kind: 'always',
-  initial: () => ({ latest: {}, leaders: {}, exercised: false }),
   on: {
+    // `oneVotePerTerm` reports what these two find.
     send(votes, fact) {
-      const votedFor = voteIn(fact);
-      return votedFor === undefined ? votes : casts(votes, fact, fact.message.term, votedFor);
+      followSend(votes, fact);
+      return votes;
     },
-    status: (votes, fact) => (fact.after?.role === 'leader' ? casts(votes, fact, fact.after.term, fact.node) : votes),
+    status(votes, fact) {
+      followStatus(votes, fact);
+      return votes;
+    },
     write(votes, fact) {
       const stored = written(fact);
       return (stored && changedVote(votes, fact, stored)) ?? votes;
     },
   },
-  goal: 'a server votes for another server',
-  exercised: ({ exercised }) => exercised,
 });
 
 interface Disks {
@@ -211,7 +232,7 @@ function write(state: Disks, fact: Facts['write']): Disks {
   return state;
 }
 
-function crash(state: Disks, { node }: Facts['crash']): Disks {
+function crash<State extends Disks>(state: State, { node }: Facts['crash']): State {
   const disk = state.disks[node];
   if (disk !== undefined) disk.latest = disk.durable;
   return state;
@@ -234,7 +255,7 @@ const reliesOnUnstored = violationKind(
 );
 
 /** A violation unless the term on which this fact relies, and the vote if there is one, would survive a crash. */
-function relies(state: Disks, fact: Act, term: number, vote?: NodeId) {
+function relies<State extends Disks>(state: State, fact: Act, term: number, vote?: NodeId) {
   // A played server may be named `constructor`, which every object has.
   const disk = own(state.disks, fact.node);
   if (disk === undefined || term < disk.durable.currentTerm) return state;
@@ -255,10 +276,33 @@ const storesOlderTerm = violationKind(
     `${node} had stored term ${before}, but replaces it with ${describeState(durable)}.`,
 );
 
-export const survivesCrashes = property<Disks>({
+interface DisksAndLogs extends Disks {
+  readonly logs: { readonly [node: NodeId]: Stored };
+  /** The cluster has one server, so its term and vote keep nobody from leading. */
+  readonly isAlone: boolean;
+}
+
+function preparedDisksAndLogs(context: PropertyContext<RaftTypes>): DisksAndLogs {
+  const logs = context.nodes.filter(isJudged).map((node) => [node, { log: preparedLog(context, node), durable: null }]);
+  return { ...preparedDisks(context), logs: Object.fromEntries(logs), isAlone: context.nodes.length === 1 };
+}
+
+/**
+ * Only such a reply can commit anything (§5.4.2). A server that forgot the term after it would let an older leader
+ * delete the entry.
+ */
+function acknowledgesEntryOfItsTerm({ logs }: DisksAndLogs, { node, message }: Facts<RaftTypes>['send']): boolean {
+  if (message.type !== 'snapshotReply' && !(message.type === 'appendReply' && message.success)) return false;
+  const stored = own(logs, node);
+  return stored !== undefined && termAt(stored.log, message.matchIndex) === message.term;
+}
+
+export const survivesCrashes = property<DisksAndLogs>({
   id: 'survives-crashes',
   class: 'safety',
-  rule: 'A server’s term and vote are in stable storage before it says yes or leads, and it restores both at boot.',
+  rule:
+    'A server’s term and vote are in stable storage before it votes, leads or acknowledges an entry of that term, ' +
+    'and it restores both at boot.',
   source: 'Raft, Figure 2: persistent state',
   cause: [
     causeOf(bootsWithLess, 'onStart must read both currentTerm and votedFor from hardState, and use them unchanged.'),
@@ -268,10 +312,12 @@ export const survivesCrashes = property<Disks>({
   ],
   lecture: 'stable-storage',
   kind: 'always',
-  initial: preparedDisks,
+  initial: preparedDisksAndLogs,
   on: {
     write(state, fact) {
       const { node, ref } = fact;
+      const stored = state.logs[node];
+      if (stored !== undefined) followWrite(stored, fact);
       const before = state.disks[node]?.durable.currentTerm ?? 0;
       const disk = write(state, fact).disks[node];
       if (disk === undefined || disk.durable.currentTerm >= before) return state;
@@ -283,16 +329,19 @@ export const survivesCrashes = property<Disks>({
       };
       return new Violation({ facts: [ref], subject }, storesOlderTerm({ node, before, durable: disk.durable }));
     },
-    crash,
+    crash(state, fact) {
+      const stored = own(state.logs, fact.node);
+      if (stored !== undefined) followCrash(stored);
+      return crash(state, fact);
+    },
     send(state, fact) {
-      const { node, to, message } = fact;
-      if (isFromLeader(message)) return relies(state, fact, message.term, node);
-      if (!isYes(message)) return state;
-      return relies(state, fact, message.term, message.type === 'voteReply' ? to : undefined);
+      const vote = voteIn(fact);
+      if (vote === undefined && !acknowledgesEntryOfItsTerm(state, fact)) return state;
+      return relies(state, fact, fact.message.term, vote);
     },
     status(state, fact) {
       const { node, ref, before, after: status } = fact;
-      if (status?.role === 'leader') return relies(state, fact, status.term, node);
+      if (status?.role === 'leader') return state.isAlone ? state : relies(state, fact, status.term, node);
       const stored = state.disks[node]?.latest;
       if (before !== null || status === null || stored === undefined) return state;
       state.exercised ||= stored.votedFor !== null;
@@ -310,7 +359,10 @@ export const survivesCrashes = property<Disks>({
   exercised: ({ exercised }) => exercised,
 });
 
-/** A request or a refusal promises nothing, so it does no harm if a crash erases the term that it has revealed. */
+/**
+ * A request, a refusal or the answer to a heartbeat promises nothing, so it does no harm if a crash erases the term
+ * that it has revealed.
+ */
 export const termStoredFirst = property<Disks>({
   ...figure2,
   cause: [causeOf(reliesOnUnstored, unstoredState)],
@@ -322,11 +374,11 @@ export const termStoredFirst = property<Disks>({
     crash,
     send(state, fact) {
       const { message } = fact;
-      if (message.type === 'preVote' || isFromLeader(message) || isYes(message)) return state;
+      if (message.type === 'preVote' || voteIn(fact) !== undefined) return state;
       state.exercised = true;
       return relies(state, fact, message.term);
     },
   },
-  goal: 'a server sends a request or a refusal',
+  goal: 'a server sends a request, a refusal or an acknowledgement',
   exercised: ({ exercised }) => exercised,
 });

@@ -19,7 +19,7 @@ import {
 } from '#course';
 import type { ElectionStatus, RaftMessage } from '../../messages.ts';
 import { isJudged, type RaftTypes } from '../protocol.ts';
-import { type Cluster, isVoter } from './configurations.ts';
+import { type Cluster, isAlone, isVoter } from './configurations.ts';
 import { type Handler, hearsLeader, isOverdue, type Timed } from './handlers.ts';
 import { followCrash, followWrite, preparedLog, type Stored } from './stored-log.ts';
 
@@ -85,7 +85,7 @@ export const eachHandler =
   (fact: Facts<RaftTypes>['handled'], server: Server<Memory>): Violation | boolean => {
     let handler = fact as Handler; // a judged server has a status, and `booted` fills in `before`
     if (fact.before === null) {
-      handler = booted(handler);
+      handler = booted(handler, server);
       server.contact = null;
       server.owed = [];
     }
@@ -117,9 +117,13 @@ function settle(handler: Handler, server: Server): Violation | boolean {
   return open.length < owed.length;
 }
 
-/** A server that is not a follower after its boot handler must have started an election in it. */
-function booted({ ref, began, at, node, from, message, sends, after }: Handler): Handler {
-  const term = after.role === 'candidate' || after.role === 'leader' ? after.term - 1 : after.term;
+/**
+ * A server that is a candidate after its boot handler must have started an election in it. So must a leader that needs
+ * no other vote, whereas any other leader resumes its term.
+ */
+function booted({ ref, began, at, node, from, message, sends, after }: Handler, server: Server): Handler {
+  const hasWon = after.role === 'leader' && isAlone(configurationIn(after, server), node);
+  const term = after.role === 'candidate' || hasWon ? after.term - 1 : after.term;
   const before = { ...after, role: 'follower', term, leader: null } as const;
   return { ref, began, at, node, from, message, sends, before, after };
 }

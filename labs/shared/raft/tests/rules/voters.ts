@@ -122,10 +122,10 @@ export const staleLogRefused = nodeRule({
       const { message, from, before, after } = handler;
       if (message?.type !== 'requestVote' || isUpToDate(message, lastEntryOf(server.log))) return false;
       // A vote may be repeated, even if the log has since grown, as in hashicorp/raft.
-      if (message.term === before.term && before.votedFor === from && server.memory !== message.term) return false;
+      if (after.term === before.term && before.votedFor === from && server.memory !== after.term) return false;
       if (grantsVote(handler))
         return wrongVote(handler, acceptsStaleLog({ ...handler, request: message, own: lastEntryOf(server.log) }));
-      if (after.votedFor === from && message.term === after.term) server.memory = after.term;
+      if (after.votedFor === from) server.memory = after.term;
       return isFree(handler, server);
     }),
   },
