@@ -202,8 +202,8 @@ export const acknowledgedIsRecorded = property<Records>({
 
 /**
  * A sole writer may be told without a record, as in a one-phase commit: whichever outcome reaches it first, no other
- * participant can disagree. "Commit" for an aborted transaction, which a coordinator that presumes commit says to a late
- * inquiry, is left to AC1: no record would make it true, and it matters only if the participant believes it.
+ * participant can disagree. "Commit" for an aborted transaction, which a coordinator that presumes commit says to a
+ * late inquiry, is left to AC1: no record would make it true, and it matters only if the receiver believes it.
  */
 function announcedCommit({ state, node, message, commit }: Said): Tx | undefined {
   if (commit === undefined || node !== state.coordinator || own(state.told, commit) === 'abort') return undefined;
