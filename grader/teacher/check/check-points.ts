@@ -35,10 +35,13 @@ export function weightProblems(manifest: Manifest, tests: readonly Test[], varia
   for (const [id] of minor.filter(([id], place) => minor.findIndex(([other]) => other === id) < place))
     problems.push(`"${id}" is a cost or convention, so only one part may have points for it.`);
   for (const [id] of paid) {
-    const rule = rules.get(id);
-    if (rule?.class !== 'safety' || rule.isGuarantee || isInherited(id, tests)) continue;
-    if (rule.capsOnlyWithHarm && !variants.some(({ breaks, isSafe }) => breaks === id && isSafe))
+    const properties = tests.flatMap(rulesOf).filter((it) => it.id === id && it.class === 'safety');
+    if (properties.length === 0 || isInherited(id, tests)) continue;
+    const isLenient = properties.some(({ capsOnlyWithHarm }) => capsOnlyWithHarm);
+    if (isLenient && !variants.some(({ breaks, isSafe }) => breaks === id && isSafe))
       problems.push(`"${id}" caps only with harm, but no variant shows that a safe design can violate it ("Safe.").`);
+    // A rule that is partly a guarantee names what its steps protect.
+    if (properties.some(({ isGuarantee }) => isGuarantee)) continue;
     if (!variants.some(({ breaks, leadsTo }) => breaks === id && leadsTo !== undefined))
       problems.push(
         `"${id}" is a safety rule, but no variant shows that violating it can break a guarantee ("Leads to: …").`,
