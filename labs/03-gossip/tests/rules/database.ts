@@ -17,7 +17,7 @@ import {
 import type { Stamp } from '../../messages.ts';
 import { olderEntryWins, rolledBackByRestart, stampTooEarly, takesFromMessage } from '../causes/database.ts';
 import type { Run } from '../causes/run.ts';
-import type { GossipTypes } from '../protocol.ts';
+import { type GossipTypes, isScripted } from '../protocol.ts';
 import {
   type Change,
   changeOf,
@@ -176,7 +176,9 @@ function advance(state: Outputs, told: Told, fact: Output): Outputs | Violation 
       timeGoesBack(replacementOf(fact, told, held)),
     );
   }
-  if (told.stamp.time === held.stamp.time) {
+  // A design whose own stamps never tie need not break ties at all, so those of scripted sites are left to
+  // `last-writer-wins`.
+  if (told.stamp.time === held.stamp.time && !isScripted(told.stamp.site) && !isScripted(held.stamp.site)) {
     const old = show(held.stamp);
     const now = show(told.stamp);
     const other = state.ties[`${told.key} ${now} ${old}`];

@@ -214,6 +214,7 @@ const certificates = gossip.scriptedD.storm({
       gossip.stampsRise,
       gossip.accurateReports,
       gossip.certificatesAreKept,
+      gossip.retentionSitesAreNamed,
       gossip.certificatesAreCounted,
       gossip.certificatesOnTime,
     ),
