@@ -1,7 +1,7 @@
 /** Lab 08's rules and worlds, imported as `#lab/08-redis`. Start at `rules/statements.ts` and `rules/monitor.ts`. */
 export { interoperable } from './liberties.ts';
 export * from './protocol.ts';
-export { idsOf, judging, rules } from './rules/monitor.ts';
+export { idsOf, judging, rules, withClauses } from './rules/monitor.ts';
 export { statement } from './rules/statements.ts';
 export * from './worlds/generators.ts';
 export { disturbedMove } from './worlds/migration.ts';

@@ -16,7 +16,7 @@ import { majorityOf, slotOf } from '../worlds/nodes.ts';
 import { showReply } from './commands.ts';
 import { nameOf, only, onlyFrom } from './common.ts';
 import { hadTime, type Late, unsent, wrongOutput, wrongSend, wrongStatus } from './evidence.ts';
-import type { RuleId } from './ids.ts';
+import type { Finding } from './ids.ts';
 
 /** The master of each shard: the member that owns a slot with the highest epoch. */
 export function mastersOf(shards: ClusterOptions['shards'], slots: readonly Owner[]): NodeId[] {
@@ -83,7 +83,11 @@ export const staysDown = violationKind(
     'and had flagged no master FAIL.',
 );
 
-export class FailureMonitor extends NodeMonitor<ClusterTypes, { readonly isMoving: (key: string) => boolean }, RuleId> {
+export class FailureMonitor extends NodeMonitor<
+  ClusterTypes,
+  { readonly isMoving: (key: string) => boolean },
+  Finding
+> {
   private readonly peers = this.options.shards.flat().filter((it) => it !== this.self);
   private readonly majority = majorityOf(this.options.shards.length);
   private masters: NodeId[] = [];
@@ -197,7 +201,7 @@ export class FailureMonitor extends NodeMonitor<ClusterTypes, { readonly isMovin
       const sent = send.message;
       if (sent.type === 'fail' && !before.failed.includes(sent.node) && !newlyFlagged.includes(sent.node))
         this.fail(
-          'majority-flags',
+          'majority-flags/gossip',
           wrongSend(send),
           `${self} announced that ${sent.node} has failed, but has not flagged it.`,
         );
@@ -284,7 +288,7 @@ export class FailureMonitor extends NodeMonitor<ClusterTypes, { readonly isMovin
         );
     } else if (isReported)
       this.fail(
-        'majority-flags',
+        'majority-flags/gossip',
         wrongSend(heartbeat, ['suspects', suspects.indexOf(node)]),
         suspectsEarly({ node: this.self, suspect: node, silence: this.age(last) }),
         last,

@@ -1,4 +1,23 @@
 /**
+ * Some clauses of a rule differ from the rest in what a violation shows, so each is a property of its own, with the
+ * rule's id. A message that would mislead its receiver is a protocol step: the guarantee holds until a node acts on it.
+ */
+export const clauses = {
+  'replies-correct/pong': { isGuarantee: false },
+  'replica-prefix/resync': { isGuarantee: false },
+  'wait-honest/report': { isGuarantee: false },
+  'quorum-detects/opinion': { isGuarantee: false },
+  'majority-flags/gossip': { isGuarantee: false },
+  'newest-claim-wins/claim': { isGuarantee: false },
+  'masters-elect/voting': { isGuarantee: false },
+  // At most one node of a shard crashes, so after that no replica will be promoted that could miss the step.
+  'steps-replicated/after-crash': { capsOnlyWithHarm: true },
+} as const;
+
+/** What a monitor can find violated. */
+export type Finding = RuleId | keyof typeof clauses;
+
+/**
  * The rules that the monitors judge. `statements.ts` has their words, and their causes name the monitors' kinds of
  * violation, so the monitors cannot import it.
  */

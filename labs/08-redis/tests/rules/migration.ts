@@ -17,7 +17,7 @@ import { showReply } from './commands.ts';
 import { valueIn } from './common.ts';
 import { wrongData, wrongOutput, wrongSend } from './evidence.ts';
 import { mastersOf } from './failure-detection.ts';
-import type { RuleId } from './ids.ts';
+import type { Finding } from './ids.ts';
 
 /** Something that a shard's master has added to its history. */
 interface Added extends Moment {
@@ -54,6 +54,8 @@ export class Moves {
   readonly arrived = new Map<string, Moment>();
   /** The shard of each failover. */
   readonly failovers: number[] = [];
+  /** The shards in which a node has crashed. */
+  readonly crashed = new Set<number>();
   /** The nodes that are up. */
   readonly statuses = new Map<NodeId, ClusterStatus>();
 }
@@ -123,7 +125,7 @@ export const announcesBeforeDeletion = violationKind(
 /** An announcement about a slot, and the message or output that makes it. */
 type Announced = { effect: Send | Output; announcement: Announcement; slot: number };
 
-export class MoveMonitor extends NodeMonitor<ClusterTypes, Moves, RuleId> {
+export class MoveMonitor extends NodeMonitor<ClusterTypes, Moves, Finding> {
   private readonly shard = this.options.shards.findIndex((it) => it.includes(this.self));
   private readonly commands = new Map<number, CommandOf<'setSlot'>>();
   /** The keys that it has sent to the target. */
@@ -131,6 +133,12 @@ export class MoveMonitor extends NodeMonitor<ClusterTypes, Moves, RuleId> {
 
   protected override interrupted(): void {
     this.shared.statuses.delete(this.self);
+    this.shared.crashed.add(this.shard);
+  }
+
+  /** What a step violates if some replica lacks it. */
+  private get unreplicated(): Finding {
+    return this.shared.crashed.has(this.shard) ? 'steps-replicated/after-crash' : 'steps-replicated';
   }
 
   protected judge({ request, sends, outputs }: MonitoredHandler<ClusterTypes>): void {
@@ -209,7 +217,7 @@ export class MoveMonitor extends NodeMonitor<ClusterTypes, Moves, RuleId> {
       const isUnfinished = this.after.slots[slot]?.owner === this.options.slots[slot]?.owner;
       if (isUnfinished && !marks.some((it) => it.slot === slot && it.state === state))
         this.fail(
-          'steps-replicated',
+          this.unreplicated,
           wrongSend(send, ['marks']),
           `${this.self} sent a snapshot without the mark "${slot} ${state}".`,
           mark,
@@ -231,7 +239,7 @@ export class MoveMonitor extends NodeMonitor<ClusterTypes, Moves, RuleId> {
       if (!status || has(status)) continue;
       const key = 'key' in announcement ? announcement.key : undefined;
       const evidence = 'message' in effect ? wrongSend(effect) : wrongOutput(effect);
-      this.fail('steps-replicated', evidence, kind({ node: this.self, announcement, slot, key, lagging }), since);
+      this.fail(this.unreplicated, evidence, kind({ node: this.self, announcement, slot, key, lagging }), since);
     }
   }
 

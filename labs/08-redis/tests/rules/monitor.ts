@@ -5,7 +5,7 @@ import type { RedisTypes } from '../protocol.ts';
 import { slotOf } from '../worlds/nodes.ts';
 import { CommandMonitor } from './commands.ts';
 import { FailureMonitor } from './failure-detection.ts';
-import type { RuleId } from './ids.ts';
+import { clauses, type Finding, type RuleId } from './ids.ts';
 import { MoveMonitor, Moves } from './migration.ts';
 import { Histories, ReplicationMonitor } from './replication.ts';
 import { SentinelMonitor } from './sentinel.ts';
@@ -13,7 +13,7 @@ import { Epochs } from './sentinel-knowledge.ts';
 import { SlotMonitor, Tables } from './slots.ts';
 import { type Ending, statements } from './statements.ts';
 
-class RedisMonitor extends PerNode<RedisTypes, RuleId> implements Ending {
+class RedisMonitor extends PerNode<RedisTypes, Finding> implements Ending {
   private readonly shared = {
     histories: new Histories(),
     epochs: new Epochs(),
@@ -54,7 +54,20 @@ class RedisMonitor extends PerNode<RedisTypes, RuleId> implements Ending {
 }
 
 const all = { ...statements.A, ...statements.B, ...statements.C, ...statements.D };
-export const rules = monitored<RedisTypes, RuleId, RedisMonitor>((...run) => new RedisMonitor(...run), all);
+const clauseNames = Object.keys(clauses) as (keyof typeof clauses)[];
+const ruleOf = (finding: Finding) => finding.split('/')[0] as RuleId;
+const allClauses = Object.fromEntries(clauseNames.map((it) => [it, { ...all[ruleOf(it)], ...clauses[it] }]));
+
+export const rules = monitored<RedisTypes, Finding, RedisMonitor>((...run) => new RedisMonitor(...run), {
+  ...all,
+  ...(allClauses as Record<keyof typeof clauses, (typeof all)[RuleId]>), // it has an entry for each name
+});
+
+/** The rule and its clauses. Only the rule itself has a goal. */
+export const withClauses = (id: RuleId): AnyProperty[] => [
+  rules[id],
+  ...clauseNames.filter((it) => ruleOf(it) === id).map((it) => unscored({ ...rules[it], id })),
+];
 
 type Part = keyof typeof statements;
 const bases = { A: ['A'], B: ['A', 'B'], C: ['A', 'C'], D: ['A', 'C', 'D'] } as const;
@@ -63,7 +76,7 @@ export const idsOf = (part: Part) => Object.keys(statements[part]) as RuleId[];
 /** The rules that a test must exercise, and all other invariants of its part and of the parts that it builds on. */
 export function judging(part: Part, ...scored: RuleId[]): AnyProperty[] {
   return bases[part].flatMap(idsOf).flatMap((id) => {
-    if (scored.includes(id)) return rules[id];
-    return rules[id].kind === 'always' ? unscored(rules[id]) : [];
+    if (scored.includes(id)) return withClauses(id);
+    return rules[id].kind === 'always' ? withClauses(id).map(unscored) : [];
   });
 }

@@ -14,7 +14,7 @@ import type { MessageOf, Position, ServerStatus } from '../../messages.ts';
 import type { ServerTypes } from '../protocol.ts';
 import { isAt, showPosition, showRole } from './common.ts';
 import { fallsSilent, unsent, wrongData, wrongSend, wrongStatus } from './evidence.ts';
-import type { RuleId } from './ids.ts';
+import type { Finding } from './ids.ts';
 
 type Data = ServerStatus['data'];
 type Send = MonitoredHandler<ServerTypes>['sends'][number];
@@ -94,7 +94,7 @@ export const takesForeignHistory = violationKind(
 );
 export const takesOlderHistory = violationKind((it: Move) => `${showMove(it)}, an older history of the same master.`);
 
-export class ReplicationMonitor extends NodeMonitor<ServerTypes, Histories, RuleId> {
+export class ReplicationMonitor extends NodeMonitor<ServerTypes, Histories, Finding> {
   /** The offset of its last snapshot. It has seen every entry since. */
   private loadedAt = 0;
   private promotedAt: Position = { replId: null, offset: 0 };
@@ -256,7 +256,7 @@ export class ReplicationMonitor extends NodeMonitor<ServerTypes, Histories, Rule
     const isBehind = report.offset === 0 || (report.replId === after.replId && report.offset < after.offset);
     const field = report.replId === after.replId ? 'offset' : 'replId';
     this.fail(
-      isBehind ? 'replicas-report' : 'wait-honest',
+      isBehind ? 'replicas-report' : 'wait-honest/report',
       wrongSend(send, [field], { is: after[field] }),
       `${this.self} reported ${showPosition(report)}, but is at ${showPosition(after)}.`,
     );
@@ -265,7 +265,7 @@ export class ReplicationMonitor extends NodeMonitor<ServerTypes, Histories, Rule
   private judgePong(send: Send, pong: MessageOf<'pong'>): void {
     const fail = (field: keyof typeof pong, is: unknown) =>
       this.fail(
-        'replies-correct',
+        'replies-correct/pong',
         wrongSend(send, [field], { is }),
         `${this.self} sent a pong that does not match its status and its priority.`,
       );
@@ -284,7 +284,7 @@ export class ReplicationMonitor extends NodeMonitor<ServerTypes, Histories, Rule
     const change = difference([...start.data, ...written], end.data, this.shared.isMoving);
     if (change)
       this.fail(
-        'replica-prefix',
+        'replica-prefix/resync',
         wrongSend(send, ['entries']),
         continuesWrongly({ node: this.self, asked, ...change }),
         start,

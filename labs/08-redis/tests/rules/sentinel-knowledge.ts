@@ -3,7 +3,7 @@ import { type Moment, type MonitoredHandler, type NodeId, NodeMonitor, ROUNDING,
 import type { MessageOf } from '../../messages.ts';
 import type { SentinelTypes } from '../protocol.ts';
 import { majorityOf } from '../worlds/nodes.ts';
-import type { RuleId } from './ids.ts';
+import type { Finding } from './ids.ts';
 
 export type Configuration = Pick<MessageOf<'hello'>, 'master' | 'configEpoch'>;
 
@@ -33,7 +33,7 @@ export interface Pong extends Moment {
   pinged?: Moment;
 }
 
-export abstract class SentinelKnowledge extends NodeMonitor<SentinelTypes, Epochs, RuleId> {
+export abstract class SentinelKnowledge extends NodeMonitor<SentinelTypes, Epochs, Finding> {
   protected readonly pongs = new Map<NodeId, Pong>();
   /** By sender and master. */
   protected readonly agreed = new Map<string, Moment>();

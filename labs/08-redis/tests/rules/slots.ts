@@ -20,7 +20,7 @@ import { majorityOf } from '../worlds/nodes.ts';
 import { list, nameOf, showRole } from './common.ts';
 import { fallsSilent, hadTime, type Late, unsent, votesTwice, wrongSend, wrongStatus } from './evidence.ts';
 import { mastersOf } from './failure-detection.ts';
-import type { RuleId } from './ids.ts';
+import type { Finding } from './ids.ts';
 
 export class Tables {
   readonly votes = new Votes();
@@ -116,7 +116,7 @@ export const doesNotTakeOver = violationKind(
   (it: Late) => `${hadTime(it)}, but did not take over, although a majority had voted for it.`,
 );
 
-export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
+export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, Finding> {
   private readonly nodes = this.options.shards.flat();
   private readonly shard = this.options.shards[this.shardOf(this.self)] ?? [];
   private readonly majority = majorityOf(this.options.shards.length);
@@ -218,7 +218,7 @@ export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
       const row = after.slots[slot];
       if (isSame(row, claim) || isSame(before.slots[slot], claim)) continue;
       this.fail(
-        'newest-claim-wins',
+        'newest-claim-wins/claim',
         row?.owner === claim.owner
           ? wrongSend(send, ['claim', 'epoch'], { is: row.epoch })
           : wrongSend(send, ['claim', 'slots', claim.slots.indexOf(slot)]),
@@ -328,7 +328,7 @@ export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
     if (first) {
       const evidence = { ...wrongSend(vote), effects: [first.sent, ...this.undoneWrites(first)] };
       this.fail(
-        'masters-elect',
+        'masters-elect/voting',
         evidence,
         votesTwice({ node: this.self, epoch, candidates: [first.candidate, to] }),
         first,
@@ -353,7 +353,7 @@ export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
     if (vote !== undefined) {
       const fail = (why: string, field?: Pick<Subject, 'path' | 'expected'>) =>
         this.fail(
-          'masters-elect',
+          'masters-elect/voting',
           { subject: { kind: 'send', matching: vote, ...field } },
           `${this.self} voted for ${handler.from}, although ${why}.`,
         );
@@ -422,7 +422,7 @@ export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
     this.judgeNewEpoch(epoch, heard, (above) => wrongSend(request, ['epoch'], { above }));
     this.exercised('best-stands-first');
     if (!this.shared.replIds.has(this.after.replId))
-      this.fail('masters-elect', wrongSend(request), standsUnsynchronised({ node }), this.boot);
+      this.fail('masters-elect/voting', wrongSend(request), standsUnsynchronised({ node }), this.boot);
     if (outage === undefined) {
       const why = this.before.master === null ? 'it was a master' : 'its master is not flagged FAIL';
       this.fail('best-stands-first', wrongSend(request), `${node} asked for votes, although ${why}.`);

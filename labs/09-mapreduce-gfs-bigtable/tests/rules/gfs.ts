@@ -24,14 +24,15 @@ import {
   type ViolationKind,
   violationKind,
 } from '#course';
-import type { Replica } from '../../messages.ts';
+import type { GfsMessage, Replica } from '../../messages.ts';
 import * as why from '../causes/gfs.ts';
 import type { Acknowledged, GfsTypes } from '../protocol.ts';
 import { showRecord } from './names.ts';
 
 const { property } = typed<GfsTypes>();
 
-const guarantee = { class: 'safety', isGuarantee: true, kind: 'always' } as const;
+const step = { class: 'safety', kind: 'always' } as const;
+const guarantee = { ...step, isGuarantee: true } as const;
 const leases = { source: 'GFS §3.1', lecture: 'the-google-file-system' };
 const appends = { source: 'GFS §3.3', lecture: 'record-append' };
 
@@ -193,7 +194,7 @@ export const appendsReplicated = property<Chunk>({
 
 export const noStaleReplica = property<Chunk>({
   id: 'no-stale-replica',
-  ...guarantee,
+  ...step,
   source: 'GFS §4.5',
   lecture: 'stale-replicas',
   rule: 'The master never hands out a replica that lacks an acknowledged record.',
@@ -246,6 +247,8 @@ export const reReplicated = property<Chunk>({
   },
 });
 
+type Write = Extract<GfsMessage, { type: 'write' }>;
+
 interface Leases {
   /** In µs, like `endsAt`. */
   readonly length: number;
@@ -279,18 +282,25 @@ const ordersLate = violationKind(
   (it: Ordering & { readonly late: Millis }) => `${showOrdering(it)}, ${showMs(it.late)} after its lease ended.`,
 );
 
-export const onePrimary = property<Leases>({
+const onePrimaryRule = {
   id: 'one-primary',
-  ...guarantee,
   ...leases,
   rule: 'At most one primary acts at a time: it stops when its lease ends, and the master waits until then.',
+  goal: 'a second primary orders an append',
+};
+
+const appendOf = (node: NodeId, { version, offset, record }: Write) => `${node} ${version} ${offset} ${record.id}`;
+
+/** The steps that keep primaries apart. `primariesTakeTurns` is what they guarantee. */
+export const onePrimary = property<Leases>({
+  ...onePrimaryRule,
+  ...step,
   cause: [
     causeOf(grantsEarly, why.fastMaster, { when: ['clock drift'] }),
     causeOf(grantsEarly, why.earlyGrant),
     causeOf(ordersLate, why.latePrimary),
     causeOf([ordersWithoutLease, ordersInOldVersion], why.leaseOfOtherVersion),
   ],
-  goal: 'a second primary orders an append',
   exercised: ({ ordered }) => new Set(Object.values(ordered)).size > 1,
   initial: (context) => ({ length: 1000 * optionsAt(context, 's1').lease, granted: [], versions: {}, ordered: {} }),
   on: {
@@ -320,7 +330,7 @@ export const onePrimary = property<Leases>({
         else state.granted.push({ node: to, version, endsAt, ref });
         return state;
       }
-      const append = `${node} ${version} ${message.offset} ${message.record.id}`;
+      const append = appendOf(node, message);
       if (state.ordered[append]) return state;
       state.ordered[append] = node;
       const ordering = { node, id: message.record.id, version };
@@ -330,6 +340,37 @@ export const onePrimary = property<Leases>({
       if (at - lease.endsAt <= SLACK) return state;
       const late = millisBetween(lease.endsAt, at);
       return new Violation({ facts: [lease.ref, ref], subject }, ordersLate({ ...ordering, late }));
+    },
+  },
+});
+
+interface Turns extends Pick<Leases, 'ordered'> {
+  /** By chunkserver: another that has acted since the master last sent it a lease. */
+  readonly rivals: { [node: NodeId]: { readonly node: NodeId; readonly ref: Ref } | null };
+}
+
+export const primariesTakeTurns = property<Turns>({
+  ...onePrimaryRule,
+  ...guarantee,
+  cause: 'Either the old primary went on after its lease had ended, or the master did not wait until then.',
+  exercised: ({ ordered }) => new Set(Object.values(ordered)).size > 1,
+  initial: () => ({ rivals: {}, ordered: {} }),
+  on: {
+    send(state, { node, to, message, ref }) {
+      const { rivals, ordered } = state;
+      if (message.type === 'lease') rivals[to] = null;
+      if (message.type !== 'write' || ordered[appendOf(node, message)]) return state;
+      ordered[appendOf(node, message)] = node;
+      const rival = rivals[node];
+      if (rival) {
+        const ordering = showOrdering({ node, id: message.record.id, version: message.version });
+        return new Violation(
+          { facts: [rival.ref, ref], subject: { kind: 'send' }, blames: [node, rival.node, 'm'] },
+          `${ordering}, although ${rival.node} has acted as the primary since ${node} was last granted a lease.`,
+        );
+      }
+      for (const other in rivals) if (other !== node) rivals[other] ??= { node, ref };
+      return state;
     },
   },
 });
@@ -456,4 +497,4 @@ export function recordIn(violation: DetailedViolation | undefined): { id?: strin
   return id === undefined ? {} : { id };
 }
 
-export const gfsSafety = [onePrimary, appendsReplicated, noStaleReplica, readsComplete];
+export const gfsSafety = [primariesTakeTurns, onePrimary, appendsReplicated, noStaleReplica, readsComplete];

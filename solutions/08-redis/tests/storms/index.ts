@@ -24,7 +24,7 @@ const oneNode = redis.partC.storm({
   seeds: 180,
   world: playedCluster,
   // A played master has no history that part A's rules could compare with.
-  properties: idsOf('C').flatMap((id) => (redis.rules[id].kind === 'always' ? redis.rules[id] : [])),
+  properties: idsOf('C').flatMap((id) => (redis.rules[id].kind === 'always' ? redis.withClauses(id) : [])),
 });
 
 export const storms = [replication, sentinels, clusters, moves, oneSentinel, oneNode];
