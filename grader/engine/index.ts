@@ -96,7 +96,7 @@ export {
   type LoadHooks,
   type StartBoot,
 } from './simulator/live-backend.ts';
-export { FOREVER_MS, ManualWorld } from './simulator/manual-world.ts';
+export { ManualWorld } from './simulator/manual-world.ts';
 export { randomIn } from './simulator/node-actions.ts';
 export { checkedNodeError, isProgramPath, ReplayMismatch } from './simulator/node-error-bytes.ts';
 export type { NodeState } from './simulator/node-state.ts';
@@ -121,6 +121,7 @@ export { picturesAfter, RunState } from './simulator/run-state.ts';
 export type { Instruction, Watch } from './simulator/script.ts';
 export { ScriptRunner } from './simulator/script-runner.ts';
 export { Standalone, type StoredWrite } from './simulator/standalone.ts';
+export { FOREVER_MS } from './simulator/take-over.ts';
 export { World } from './simulator/world.ts';
 export type { Outcome } from './simulator/world-state.ts';
 export { type Awaited, isFault } from './trace/awaited.ts';

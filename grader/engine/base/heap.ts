@@ -13,7 +13,7 @@ export interface HeapItem {
   place: number;
 }
 
-function comesBefore(a: HeapItem, b: HeapItem): boolean {
+export function comesBefore(a: HeapItem, b: HeapItem): boolean {
   if (a.time !== b.time) return a.time < b.time;
   if (a.tie !== b.tie) return a.tie < b.tie;
   return a.order < b.order;

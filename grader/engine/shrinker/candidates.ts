@@ -44,6 +44,10 @@ export function disks(plan: WorldPlan, { choicePoints }: Trial): readonly Choice
   return [...torn, ...each];
 }
 
+/** The moves of a walk, latest first, because a move can often go once those that depend on it have gone. */
+export const moves = ({ choicePoints }: Trial): readonly Choice[] =>
+  choicePoints.flatMap(({ kind, identity }) => (kind === 'move' ? [out(identity)] : [])).reverse();
+
 /** Whole disks on which nothing goes wrong. */
 export const goodDisks = (plan: WorldPlan): readonly Choice[] =>
   plan.nodes.flatMap(({ id, disk }) => (disk === undefined ? [] : [{ identity: `disk ${id}`, deviation: 'good' }]));

@@ -1,7 +1,7 @@
 /**
  * Makes a failing run simpler: it leaves out what the failure does not need, and gives the rest rounder times. It
  * expresses both as choices (`engine/simulator/deviations.ts`). A run counts as simpler if it fails in the same way and
- * has no more events. Unusual values and large sizes go first, then faults, requests, nodes, messages and times, in
+ * has no more events. Unusual values and large sizes go first, then a walk's moves, faults, requests, nodes, messages and times, in
  * chunks and then one by one, until nothing more can be removed or the budget is spent. The shrinker uses no randomness
  * and leaves the running to its caller, so it always shrinks the same run in the same way.
  */
@@ -59,6 +59,7 @@ export function shrink({ planOf, trial, scripted, isFixed }: Shrinkable, replay:
   if (chances.length > 0) shrinker.step([shrinker.with(chances)], shrinker.trial.events);
   const mayBeLate = simplify.delaysVary(plan);
   const passes: readonly (() => boolean)[] = [
+    () => shrinker.leaveOut(() => simplify.moves(shrinker.trial)),
     () => shrinker.leaveOut(() => simplify.faults(plan, shrinker.trial, scripted)),
     () => shrinker.leaveOut(() => simplify.goodDisks(plan)),
     () =>

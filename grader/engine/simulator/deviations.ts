@@ -22,6 +22,7 @@
  * the world's promises cover: FIFO links stay ordered and reliable, and healing still ends all faults.
  *
  * Two more kinds of choices take effect earlier, while the test builds its world: see `base/substitutes.ts`.
+ * Others hand the run over to an adversary: see `walk-moves.ts`.
  * Another makes the test's peers forgo a liberty: see `grading/course/liberties.ts`.
  */
 import type { Json, NodeId } from '#contract';

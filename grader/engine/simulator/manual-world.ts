@@ -6,18 +6,15 @@ import type { Json, NodeId } from '#contract';
 import { type Micros, micros, type OrPlain, toMicros } from '../base/time.ts';
 import type { Ref } from '../trace/events.ts';
 import type { Action, MessageName, Move } from './actions.ts';
-import { release } from './apply-effect.ts';
 import { crash, restart } from './crashes.ts';
 import { changeClock, pause, resume } from './faults.ts';
 import { messageType } from './messages.ts';
 import type { NodeState } from './node-state.ts';
 import { Entry } from './queue.ts';
+import { cancelSchedule, FOREVER_MS, setLink } from './take-over.ts';
 import { requestEntry } from './workload.ts';
 import { World } from './world.ts';
 import type { WorldSetup } from './world-state.ts';
-
-/** A plan's `until` for a run that lasts until a person stops it: about eleven days. */
-export const FOREVER_MS = 1e9;
 
 export interface MessageInFlight extends Required<MessageName> {
   readonly message: Json;
@@ -174,18 +171,10 @@ export class ManualWorld extends World {
   }
 
   private moveLink({ kind, from, to, oneWay = false }: Extract<Move, { kind: 'cut' | 'heal' }>): boolean {
-    const a = this.placeOf.get(from);
-    const b = this.placeOf.get(to);
+    const a = this.findNode(from);
+    const b = this.findNode(to);
     if (a === undefined || b === undefined || a === b) return false;
-    const set = (sender: number, receiver: number) => {
-      // A test's partitions may overlap, so one link may be cut several times.
-      while (this.network.isCut(sender, receiver) !== (kind === 'cut'))
-        this.network.cut(sender, receiver, kind === 'cut' ? 1 : -1);
-    };
-    set(a, b);
-    if (!oneWay) set(b, a);
-    this.nextEvent();
-    this.record({ kind: kind === 'cut' ? 'partition' : 'heal', sides: [[from], [to]], oneWay });
+    setLink(this, a, b, { isCut: kind === 'cut', oneWay });
     return true;
   }
 
@@ -232,17 +221,9 @@ export class ManualWorld extends World {
   }
 
   private takeOver(): void {
-    const { endsWhen: _, healAt: __, ...plan } = this.setup.plan;
-    const held = this.setup.director?.held() ?? [];
-    this.setup = { ...this.setup, plan: { ...plan, until: FOREVER_MS }, director: undefined, workload: undefined };
-    this.end = toMicros(FOREVER_MS);
-    for (const entry of this.queue.all.filter(({ kind }) => kind === 'control' || kind === 'request'))
-      this.queue.remove(entry);
-    this.network.calm();
-    this.triggers.clear();
-    for (const { sent, ref } of held) release(this, sent, ref);
+    this.setup = { ...this.setup, workload: undefined };
+    cancelSchedule(this, ({ kind }) => kind === 'control' || kind === 'request');
     for (const node of this.states) {
-      node.armed = undefined;
       node.outcomes = undefined;
       // On a model check's path, timers wait outside the queue.
       for (const timer of this.firesTimers ? [] : node.timers.values()) {

@@ -139,6 +139,11 @@ export class Network {
     return this.arrival(sent, now, this.delay(sent, undefined));
   }
 
+  /** How long the message takes if the network is healthy, in µs. */
+  usualDelayOf(sent: Sent): number {
+    return this.delay(sent, undefined);
+  }
+
   /** A typical delay for a message, in µs; never 0. */
   get usualDelay(): number {
     return delayFrom(this.plan.delay, 0x8000_0000) || toMicros(VISIBLE_DELAY);

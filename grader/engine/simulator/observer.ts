@@ -8,6 +8,8 @@ import type { FactKind, Facts } from '../trace/facts.ts';
 
 /** Something that the seed decided during a run and that a choice can override. `identity` is as in `deviations.ts`. */
 export type ChoicePoint =
+  /** A move of a walk that had an effect. */
+  | { readonly kind: 'move'; readonly identity: string }
   /** A put or a get that went wrong. */
   | { readonly kind: 'disk'; readonly identity: string }
   /** An optional request from the workload; `at`: when it comes, µs. */

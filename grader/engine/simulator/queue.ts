@@ -14,7 +14,7 @@ export class Entry implements HeapItem {
   readonly kind: EntryKind;
   /** Index of the node concerned; −1 for none. */
   readonly node: number;
-  /** The request, the message, or the timer's name. */
+  /** The request, the message, the timer's name, or the key of a workload's wake. */
   readonly subject: Json;
   /** The sender's index in `nodes`, for messages. */
   readonly from: number;
@@ -58,3 +58,9 @@ export const LAST = 0x1_0000_0000;
 
 export const controlEntry = (time: number, act: () => void, tie: number = FIRST): Entry =>
   new Entry(time, tie, 'control', -1, null, -1, 0, act);
+
+/** A control entry that calls the workload's `onTime`. */
+export const wakeEntry = (time: number, key: string, act: () => void): Entry =>
+  new Entry(time, FIRST, 'control', -1, key, -1, 0, act);
+
+export const isWake = ({ kind, subject }: Entry): boolean => kind === 'control' && subject !== null;

@@ -7,7 +7,7 @@ import { wrongResult } from '../base/results.ts';
 import { toMicros } from '../base/time.ts';
 import { askedIdentity } from './deviations.ts';
 import type { RequestPlan, WorkloadReaction, WorkloadRequest } from './plan.ts';
-import { controlEntry, Entry } from './queue.ts';
+import { Entry, wakeEntry } from './queue.ts';
 import type { WorldState } from './world-state.ts';
 
 const REACTION_FIELDS = ['state', 'requests', 'wake'];
@@ -33,7 +33,7 @@ export function applyStep(world: WorldState, step: WorkloadReaction<Json>): void
   if (director?.takesOver !== undefined) return director.takesOver.applied(step);
   for (const asked of step.requests ?? []) ask(world, asked);
   for (const { after, key } of step.wake ?? [])
-    world.queue.push(controlEntry(world.now + toMicros(after), () => wake(world, key)));
+    world.queue.push(wakeEntry(world.now + toMicros(after), key, () => wake(world, key)));
 }
 
 export function wake(world: WorldState, key: string): void {

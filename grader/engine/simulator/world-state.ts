@@ -68,6 +68,8 @@ const LOCAL_TIE = 1;
 export type Outcome =
   /** `again`: this many steps at the end may repeat forever. `from` is the number of their first event. */
   | { readonly kind: 'finished'; readonly again?: { readonly steps: number; readonly from: number } }
+  /** An adversary has made its last move (`walk-director.ts`). */
+  | { readonly kind: 'walked' }
   /** The observer ended the run. */
   | { readonly kind: 'stopped' }
   | { readonly kind: 'node-error'; readonly node: NodeId; readonly event: number; readonly nodeError: NodeError }
@@ -82,7 +84,7 @@ export type Outcome =
 
 type Counted = 'messages' | 'messages and timers pending' | 'repeats of the same exchange of messages';
 
-/** Directs a run from outside the nodes: a scenario's script, or a path that a model check found. */
+/** Directs a run from outside the nodes: a scenario's script, a path that a model check found, or a walk. */
 export interface Director {
   begin(world: WorldState): void;
   /** Called after each event. */
@@ -125,7 +127,7 @@ type Draft = { -readonly [K in keyof HandlerEvent]: HandlerEvent[K] } & { readon
 type Recorded = TraceEvent extends infer E ? (E extends TraceEvent ? Omit<E, 'n' | 'at'> : never) : never;
 
 export abstract class WorldState implements WorldView {
-  /** Changes only when a person takes over (`manual-world.ts`). */
+  /** Changes only when a person or an adversary takes over (`take-over.ts`). */
   setup: WorldSetup;
   readonly interceptor: Interceptor | undefined;
   readonly nodes: readonly NodeId[];
@@ -137,6 +139,8 @@ export abstract class WorldState implements WorldView {
   readonly network: Network;
   readonly queue = new Heap<Entry>();
   now = micros(0);
+  /** When the run ends, in µs, as far as is known now. */
+  end: number;
   /** Number of the current event. */
   event = -1;
   /** How many messages have been sent, whatever became of them. They include the `shortTimers`. */
@@ -165,6 +169,7 @@ export abstract class WorldState implements WorldView {
   constructor(setup: WorldSetup) {
     const { plan, protocol, deviations } = setup;
     this.setup = setup;
+    this.end = toMicros(plan.until);
     this.interceptor = setup.newInterceptor?.();
     this.protocol = protocol;
     this.bounds = setup.bounds;

@@ -14,9 +14,6 @@ import { applyStep, planRequest } from './workload.ts';
 import { type Outcome, WorldState } from './world-state.ts';
 
 export class World extends WorldState {
-  /** When the run ends, in µs, as far as is known now. */
-  protected end: number = toMicros(this.setup.plan.until);
-
   run(): Outcome {
     this.begin();
     while (this.outcome === undefined) this.advance();

@@ -3,9 +3,12 @@ import { harmless } from './text.ts';
 import { type DecodedTranscript, type Transcript, transcriptFormat } from './transcript.ts';
 
 /** `01-mutex-storm-gc1-seed17.lockstep`: the same run always has the same name, and it is valid on any file system. */
-export function transcriptName(transcript: Pick<Transcript, 'lab' | 'test' | 'seed' | 'property'>): string {
+export function transcriptName(
+  transcript: Pick<Transcript, 'lab' | 'test' | 'seed' | 'property' | 'violatedStep'>,
+): string {
   const lab = /^[0-9]{2}(?=-)/.exec(transcript.lab)?.[0] ?? transcript.lab;
-  const parts = [lab, transcript.test, transcript.property ?? '', `seed${transcript.seed}`];
+  const step = transcript.violatedStep === undefined ? '' : `after-${transcript.violatedStep.id}`;
+  const parts = [lab, transcript.test, transcript.property ?? '', step, `seed${transcript.seed}`];
   return `${parts
     .map(safe)
     .filter((part) => part !== '')

@@ -38,6 +38,8 @@ export interface Transcript {
   readonly details?: RunDetails;
   /** As in the counterexample. It takes another run of the program, so a replay cannot work it out. */
   readonly diagnosis?: string | undefined;
+  /** As in the counterexample. A replay judges only `property`. */
+  readonly violatedStep?: { readonly id: string; readonly event: number; readonly because: string };
 }
 
 type TranscriptHeader = Omit<Transcript, 'answers'>;
@@ -122,6 +124,7 @@ function headerFields(header: TranscriptHeader): Json {
     choices,
     bounds: { stepsMax, effectsMax },
     ...(header.diagnosis !== undefined && { diagnosis: header.diagnosis }),
+    ...(header.violatedStep && { violatedStep: { ...header.violatedStep } }),
   };
   // The details are JSON data, but an interface is not assignable to `Json`.
   return header.details === undefined ? fields : { ...fields, details: header.details as unknown as Json };
@@ -172,6 +175,9 @@ function hasExactKeys(value: Json | undefined, ...keys: string[]): value is { re
 const isChoice = (value: Json): value is Json & Choice =>
   hasExactKeys(value, 'identity', 'deviation') && isText(value.identity);
 
+const isViolatedStep = (value: Json | undefined): boolean =>
+  hasExactKeys(value, 'id', 'event', 'because') && isText(value.id) && isCount(value.event) && isText(value.because);
+
 const stringFields = ['lab', 'test', 'suiteHash', 'sourceHash', 'program'];
 
 function isHeader(value: Json): value is Json & TranscriptHeader {
@@ -179,6 +185,7 @@ function isHeader(value: Json): value is Json & TranscriptHeader {
   const { needed } = Object(value);
   if (Array.isArray(needed) && needed.every(isCount)) optional.push('needed');
   if (isText(Object(value).diagnosis)) optional.push('diagnosis');
+  if (isViolatedStep(Object(value).violatedStep)) optional.push('violatedStep');
   if (!hasExactKeys(value, ...stringFields, 'seed', 'property', 'choices', 'bounds', ...optional)) return false;
   const { seed, property, choices, bounds } = value;
   if (!stringFields.every((key) => isText(value[key])) || !(property === null || isText(property))) return false;

@@ -3,6 +3,7 @@
  * Ajv.
  */
 import { type Static, Type } from '@sinclair/typebox';
+import { walkFaults } from '../../engine/simulator/walk-moves.ts';
 
 const closed = { additionalProperties: false };
 const Kebab = Type.String({ pattern: '^[a-z0-9]+(-[a-z0-9]+)*$' });
@@ -41,6 +42,16 @@ export const Part = Type.Object(
     points: Type.Record(Kebab, Type.Integer({ minimum: 0 }), closed),
     /** A part that gives up on one of these is capped (`judge/lab/score.ts`). Default: none. */
     duties: Type.Optional(Type.Array(Duty)),
+    /**
+     * Lets a full run search this part's worlds for the harm of a violated step (`judge/lab/harm.ts`). The part's model
+     * must allow any message to be lost, duplicated, delayed or reordered, and these faults of any node at any time.
+     */
+    harmSearch: Type.Optional(
+      Type.Object(
+        { faults: Type.Array(Type.Union(walkFaults.map((it) => Type.Literal(it))), { uniqueItems: true }) },
+        closed,
+      ),
+    ),
     /** Hints in the form of questions, from the gentlest to the most explicit. */
     hints: Type.Array(Hint, { minItems: 1 }),
     /** What the student's program can do once the part has all its points: one sentence. */

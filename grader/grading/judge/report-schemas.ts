@@ -204,6 +204,8 @@ export const Counterexample = Type.Object(
     played: Type.Optional(Ids),
     /** Set for a path of a model check. Its events have an order but no times: `at` only counts the steps. */
     isUntimed: Type.Optional(Type.Boolean()),
+    /** Set if the search for harm has steered the run, so that its test and seed alone do not reproduce it. */
+    isWalk: Type.Optional(Type.Boolean()),
     /** Sentences about the test that no event shows: it has no clock, fixes the random numbers or fills a storage. */
     caveat: Type.Optional(Type.String()),
     /** The number of the event whose handler broke the rule. Absent if no single handler is to blame. */
@@ -261,6 +263,7 @@ export const OpenedRun = Type.Object(
       'nodes',
       'played',
       'isUntimed',
+      'isWalk',
       'caveat',
       'events',
       'pictures',

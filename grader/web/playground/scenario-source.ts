@@ -1,7 +1,7 @@
 /** Writes a run from the page as a test that uses `#testing`. Its values come from a program, so all are quoted. */
 import type { NodeId } from '#contract';
 import type { Action } from '../../engine/simulator/actions.ts';
-import { FOREVER_MS } from '../../engine/simulator/manual-world.ts';
+import { FOREVER_MS } from '../../engine/simulator/take-over.ts';
 import type { Ending, PlayedRun, SavedRun } from './frame.ts';
 
 /** How a run stood when it was saved. */

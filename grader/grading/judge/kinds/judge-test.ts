@@ -1,6 +1,7 @@
 /** Judges one test of a suite: from its seeds to its result. */
 
 import type { Bounds } from '../../../engine/simulator/effects.ts';
+import { isWalk } from '../../../engine/simulator/walk-moves.ts';
 import type { Choice } from '../../../engine/trace/transcript.ts';
 import type { AnyViolationKind } from '../../../engine/trace/violation-data.ts';
 import type { Run, WorldTest } from '../../course/make-world.ts';
@@ -28,6 +29,7 @@ import {
   type Reason,
   type RuleVerdict,
   remark,
+  violated,
   withError,
   worstOf,
 } from '../verdict.ts';
@@ -103,8 +105,12 @@ function judgeKind(job: TestJob, runner: Runner): JudgedTest {
   // With choices, one path of a model check is replayed.
   if (test.kind === 'model-check' && job.choices.length === 0)
     return modelCheckResult(job, withoutRemarks(test, job.manifest), runner);
-  return judgeWorldTest(job, test, runner);
+  return judgeWorldTest(job, isWalk(job.choices) ? withOnlySafety(test) : test, runner);
 }
+
+/** The other rules may rely on a network that works, which in a walk it never does. */
+const withOnlySafety = (test: WorldTest): WorldTest =>
+  'properties' in test ? { ...test, properties: test.properties.filter((it) => it.class === 'safety') } : test;
 
 function modelCheckResult(job: TestJob, test: ModelCheck, runner: Runner): JudgedTest {
   const { bounds, origin, onRun, share } = job;
@@ -287,6 +293,18 @@ export const stoppedIn = (job: TestJob, ruleVerdict: RuleVerdict): JudgedTest =>
   ...unjudged(job, ruleVerdict),
   failures: [withoutAnyRun(job, limitFailure('stopped', ruleVerdict.because ?? ''), Number.MAX_SAFE_INTEGER)],
 });
+
+/** The result of a search for harm that took so many runs. `failure`: what it found in this test, if anything. */
+export function harmFoundIn(
+  job: Pick<TestJob, 'test' | 'visibility'>,
+  tried: number,
+  failure: TestFailure | undefined,
+): JudgedTest {
+  const failures = failure === undefined ? [] : [failure];
+  const ruleVerdicts = new Map(failures.map(({ id, because }) => [id, violated(because)]));
+  const result = testResultOf(job, worstOf(ruleVerdicts.values()), { runs: { tried, failed: failures.length } });
+  return { ruleVerdicts, result, failures };
+}
 
 /** `known`: the fields that this kind of test has. */
 const testResultOf = (

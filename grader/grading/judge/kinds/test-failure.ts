@@ -1,6 +1,7 @@
 /** A failure as one test finds it. `lab/importance.ts` merges those of all tests into the report's failures. */
 
 import { ruleClasses } from '../../../engine/checkers/property.ts';
+import { isWalk } from '../../../engine/simulator/walk-moves.ts';
 import type { NodeError } from '../../../engine/trace/events.ts';
 import type { Run } from '../../course/make-world.ts';
 import type { Rule } from '../../course/suite.ts';
@@ -73,6 +74,16 @@ export const ruleFailure = (
   capsOnlyWithHarm,
 });
 
+/** Whether it violates a safety rule that is not a guarantee. */
+export const isStep = ({ severity, isGuarantee, verdict }: FailureKind): boolean =>
+  verdict === 'violated' && severity === severityOf('safety') && !isGuarantee;
+
+/** Sets `afterSteps` from all the failures of the same run. */
+export function withStepsBefore(failure: TestFailure, all: readonly TestFailure[]): TestFailure {
+  const steps = failure.isGuarantee ? all.filter((it) => isStep(it) && it.length <= failure.length) : [];
+  return steps.length === 0 ? failure : { ...failure, afterSteps: steps.map(({ id }) => id) };
+}
+
 /** Whether the program's own nodes violate a guarantee, which is this safety rule or follows its violation. */
 export const showsHarmOf = (rule: string, { id, isGuarantee, hasOurPeers, afterSteps = [] }: FailureKind): boolean =>
   isGuarantee === true && !hasOurPeers && (id === rule || afterSteps.includes(rule));
@@ -113,6 +124,12 @@ export const byClarity = (a: TestFailure, b: TestFailure): number =>
   readingLength(a.length, a) - readingLength(b.length, b) ||
   a.length - b.length;
 
+/** The seed that reproduces the failure, together with its test. A walk takes more than that. */
+export const seedOf = ({ run }: TestFailure): number | undefined =>
+  run && !isWalk(run.choices) ? run.seed : undefined;
+
 /** The seed of the most serious failure, if it has one. Ties go to the first. */
-export const failingSeedOf = (failures: readonly TestFailure[]): number | null =>
-  failures.toSorted((a, b) => a.severity - b.severity)[0]?.run?.seed ?? null;
+export function failingSeedOf(failures: readonly TestFailure[]): number | null {
+  const [worst] = failures.toSorted((a, b) => a.severity - b.severity);
+  return (worst && seedOf(worst)) ?? null;
+}

@@ -14,7 +14,7 @@ import type { Test } from '../../course/suite.ts';
 import type { Program } from '../../loader/program.ts';
 import type { CachedResult, CachedResults } from '../api.ts';
 import { messagesMaxOf, onFloodOf } from '../kinds/message-budget.ts';
-import { extraBatchesOf, isQuick, type LabJob, resultId, withImported } from './lab-job.ts';
+import { extraBatchesOf, harmBatch, isQuick, type LabJob, resultId, withImported } from './lab-job.ts';
 import type { JudgedTest } from './score.ts';
 
 /** A test, and the files with the classes and functions that it calls. */
@@ -82,6 +82,14 @@ export function keysOf(
         keys.set(resultId(id, rerun), { text: hashOf([text, rerun]), code: hashOf([code, rerun]) });
   for (const storm of usable.filter(({ kind }) => kind === 'storm'))
     for (const batch of extraBatchesOf(job)) keys.set(resultId(storm.id, batch), keyOf(storm, batch));
+  if (extraBatchesOf(job).length === 0) return keys;
+  // The search for harm may use any storm or scenario, but no secret seed.
+  const worlds = usable.flatMap((it) => (it.kind === 'storm' ? keyOf(it, 0) : it.kind === 'scenario' ? keyOf(it) : []));
+  const searched = [job.parts, job.part, manifest.parts.map(({ harmSearch, bonus }) => [harmSearch, bonus])];
+  for (const { id } of manifest.parts) {
+    const hashOfAll = (kind: keyof Keys) => hashOf([id, searched, worlds.map((it) => it[kind])]);
+    keys.set(harmBatch(id), { text: hashOfAll('text'), code: hashOfAll('code') });
+  }
   return keys;
 }
 

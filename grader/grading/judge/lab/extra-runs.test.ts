@@ -5,9 +5,12 @@ import type { Rule, Storm, Suite } from '../../course/suite.ts';
 import type { Asked } from '../api.ts';
 import { limitFailure, nodeErrorFailure, ruleFailure, type TestFailure } from '../kinds/test-failure.ts';
 import { notEstablished, passed, violated, worstOf } from '../verdict.ts';
-import { withExtraRuns } from './extra-runs.ts';
+import { type Examiner, withExtraRuns } from './extra-runs.ts';
 import type { LabJob } from './lab-job.ts';
 import { type JudgedTest, scoreParts } from './score.ts';
+
+const examine = (own: Map<string, JudgedTest>, job: LabJob, suite: Suite, batchOf: Examiner['batchOf']) =>
+  withExtraRuns(own, job, suite, { batchOf, harmIn: () => undefined }).judged;
 
 describe('in a made-up lab', () => {
   const SEEDS = 50;
@@ -46,7 +49,7 @@ describe('in a made-up lab', () => {
   function grade(failures: { readonly [where: string]: TestFailure[] }, asked: Partial<LabJob> = {}) {
     const batches: string[] = [];
     const own = new Map(storms.map((storm) => [storm.id, judgedOf(storm, failures[storm.id])]));
-    const judged = withExtraRuns(own, { ...job, ...asked }, suite, (storm, batch) => {
+    const judged = examine(own, { ...job, ...asked }, suite, (storm, batch) => {
       batches.push(storm.id + batch);
       return judgedOf(storm, failures[storm.id + batch], notEstablished('never-happened', ''));
     });
@@ -150,7 +153,7 @@ describe('in a made-up lab', () => {
     Object.assign(own.get('failing')?.result ?? {}, changes);
     Object.assign(own.get('a')?.result ?? {}, changesInA);
     const searched = new Set<string>();
-    withExtraRuns(own, job, { ...suite, public: tests }, (storm) => {
+    examine(own, job, { ...suite, public: tests }, (storm) => {
       searched.add(storm.id);
       return judgedOf(storm);
     });
@@ -179,7 +182,7 @@ describe('in a made-up lab', () => {
     const batchesIf = (isFlooded: boolean) => {
       const own = new Map(tests.map((it) => [it.id, judgedOf(it, it.id === 'b' ? [endless] : [])]));
       Object.assign(own.get('calm')?.result ?? {}, { isFlooded });
-      const judged = withExtraRuns(own, job, { ...suite, public: tests }, (storm) => judgedOf(storm));
+      const judged = examine(own, job, { ...suite, public: tests }, (storm) => judgedOf(storm));
       return (judged.get('a')?.result.runs.extra ?? 0) / SEEDS;
     };
     expect([batchesIf(false), batchesIf(true)]).toEqual([8, 0]);

@@ -11,8 +11,9 @@ import { filesOf, type Storm, type Suite, type Test } from '../../course/suite.t
 import { failingSeedOf, severityOf, type TestFailure } from '../kinds/test-failure.ts';
 import type { PartResult } from '../report.ts';
 import { onOneRule, type RuleVerdict, worstOf } from '../verdict.ts';
+import { lacksHarm } from './harm.ts';
 import { runsOf, wantedTests } from './judge-tests.ts';
-import { extraBatchesOf, type LabJob, withImported } from './lab-job.ts';
+import { extraBatchesOf, isHarmBatch, type LabJob, withImported } from './lab-job.ts';
 import { hasEndlessRun, isAtStake, type JudgedTest, scoreParts } from './score.ts';
 import { withWaiting } from './stand-ins.ts';
 
@@ -26,27 +27,42 @@ interface Trigger extends Pick<TestFailure, 'id' | 'verdict'> {
   readonly files: readonly string[];
 }
 
-/**
- * `judged`: the wanted tests by id. Returns the same, with the failures that extra runs find. `judgeBatch` is never
- * called for a program without a failure.
- */
+/** Makes the further runs. Neither function is called for a program without a failure. */
+export interface Examiner {
+  readonly batchOf: (storm: Storm, batch: number) => JudgedTest;
+  /** Undefined if the part allows no search. */
+  readonly harmIn: (part: string) => JudgedTest | undefined;
+}
+
+/** `given`: the wanted tests by id. Returns the same, with the failures that further runs find. */
 export function withExtraRuns(
-  judged: ReadonlyMap<string, JudgedTest>,
+  given: ReadonlyMap<string, JudgedTest>,
   job: LabJob,
   suite: Suite,
-  judgeBatch: (storm: Storm, batch: number) => JudgedTest,
-): ReadonlyMap<string, JudgedTest> {
+  { batchOf, harmIn }: Examiner,
+): { readonly judged: ReadonlyMap<string, JudgedTest>; readonly harmSearchRuns: number } {
+  const examined = { judged: new Map(given), harmSearchRuns: 0 };
   const batches = extraBatchesOf(job);
-  if (batches.length === 0 || [...judged.values()].some(isStopped)) return judged;
+  if (batches.length === 0 || [...given.values()].some(isStopped)) return examined;
   const tests = wantedTests(job, suite);
-  const merged = new Map(judged);
   const score = () => {
-    const counted = withWaiting(merged, job, suite);
+    const counted = withWaiting(examined.judged, job, suite);
     return { counted, parts: scoreParts(job.manifest, tests, [...counted.values()]) };
   };
   let current = score();
   const triggers = current.parts.flatMap((part) => triggersIn(part, tests, current.counted, job));
-  if (triggers.length === 0) return judged;
+
+  /** Returns false if the program had to be stopped. */
+  const add = (extra: JudgedTest): boolean => {
+    const { id } = extra.result;
+    const before = current.counted.get(id);
+    if (before === undefined) return true;
+    const after = withBatch(before, extra);
+    examined.judged.set(id, after);
+    if (extra.failures.length > 0) current = score();
+    else current.counted.set(id, after); // the points are the same, but the next batch adds to these runs
+    return !isStopped(extra);
+  };
 
   // Earlier parts go first, because a rule that they pay for is no longer at stake in the later ones.
   for (const { id: part } of job.manifest.parts) {
@@ -55,17 +71,15 @@ export function withExtraRuns(
       for (const storm of storms) {
         const before = current.counted.get(storm.id);
         if (before === undefined || !canContinue(before)) continue;
-        if (!isInDoubt(storm, triggers, current.parts, job)) continue;
-        const extra = judgeBatch(storm, batch);
-        const after = withBatch(before, extra);
-        merged.set(storm.id, after);
-        if (isStopped(extra)) return merged;
-        if (extra.failures.length > 0) current = score();
-        else current.counted.set(storm.id, after); // the points are the same, but the next batch adds to these runs
+        if (isInDoubt(storm, triggers, current.parts, job) && !add(batchOf(storm, batch))) return examined;
       }
     }
+    const scored = current.parts.find(({ id }) => id === part);
+    const harm = scored && lacksHarm(scored, [...current.counted.values()]) ? harmIn(part) : undefined;
+    examined.harmSearchRuns += harm?.result.runs.tried ?? 0;
+    if (harm !== undefined && !add(harm)) return examined;
   }
-  return merged;
+  return examined;
 }
 
 /** Every further stop would take as long as the watchdog waits. */
@@ -158,12 +172,14 @@ const mayHideBug = ({ unexplainedShares = [] }: TestFailure): boolean =>
 /** Only the failures of the extra runs count. They neither establish a rule nor leave one open. */
 function withBatch(before: JudgedTest, extra: JudgedTest): JudgedTest {
   const { tried, failed, extra: extraBefore = 0 } = before.result.runs;
-  const added = extra.result.runs;
+  // The search's runs belong to many tests, so a test counts only the one that failed.
+  const { runs: all } = extra.result;
+  const added = isHarmBatch(extra.batch) ? { ...all, tried: all.failed } : all;
   const runs = {
     ...before.result.runs,
     tried: tried + added.tried,
     failed: failed + added.failed,
-    extra: extraBefore + added.tried,
+    ...(extraBefore + added.tried > 0 && { extra: extraBefore + added.tried }),
   };
   if (extra.failures.length === 0) return { ...before, result: { ...before.result, runs } };
 

@@ -3,12 +3,20 @@ import { citedEvents } from '../../../engine/trace/describe.ts';
 import type { WorldTest } from '../../course/make-world.ts';
 import type { EngineNote } from '../api.ts';
 import { judgeTest, type TestJob } from '../kinds/judge-test.ts';
-import { EVENTS_AIM, EVENTS_SHRINKABLE, readingLength, type Shown, type TestFailure } from '../kinds/test-failure.ts';
+import {
+  EVENTS_AIM,
+  EVENTS_SHRINKABLE,
+  readingLength,
+  type Shown,
+  seedOf,
+  type TestFailure,
+} from '../kinds/test-failure.ts';
 import type { Counterexample, Failure } from '../report.ts';
 import { withoutDiagnosis } from '../runs/counterexample.ts';
 import { shrinkFailure } from '../runs/shrink-counterexample.ts';
 import { blamesValue } from '../runs/unusual-values.ts';
 import type { Runner } from '../workers/guest-runner.ts';
+import { harmAfter } from './harm.ts';
 import { byImportance, type Occurrence, type Occurrences } from './importance.ts';
 import type { LabJob } from './lab-job.ts';
 
@@ -56,6 +64,7 @@ export function failuresOf(
     if (best !== undefined && eventsToRead(best) > 0) runs.add(eventsKeyOf(best));
     if (best?.engineNote !== undefined) engineNotes.push({ failure: id, text: best.engineNote });
     const { because, where } = failure.excused ? failure : (best?.counterexample ?? failure);
+    const seed = test.kind === 'model-check' ? undefined : seedOf(failure);
     return {
       id,
       verdict,
@@ -63,11 +72,30 @@ export function failuresOf(
       part: group.part,
       because,
       where,
-      ...(failure.run && test.kind !== 'model-check' && { seed: failure.run.seed }),
+      ...(seed !== undefined && { seed }),
       counterexample: best?.counterexample ?? null,
     };
   });
   return { failures, engineNotes, made };
+}
+
+/**
+ * Adds to each violated step the run that shows its harm, if there is one. `groups`: those that `failures` were made
+ * from. `show` is called only for the steps that have a counterexample themselves.
+ */
+export function withHarm(
+  failures: readonly Failure[],
+  groups: readonly Occurrences[],
+  show: (harm: Occurrence, step: Occurrences) => Shown | undefined,
+): Failure[] {
+  return failures.map((failure, place) => {
+    const step = groups[place];
+    const harm = step && harmAfter(step, groups);
+    if (step === undefined || harm === undefined) return failure;
+    const counterexample = (failure.counterexample && show(harm, step)?.counterexample) ?? null;
+    const { because } = counterexample ?? harm.failure;
+    return { ...failure, harm: { id: harm.failure.id, test: harm.test.id, because, counterexample } };
+  });
 }
 
 /** How many failing runs are tried with ordinary values, and how many events each may have. */

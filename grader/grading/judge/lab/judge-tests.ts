@@ -7,17 +7,19 @@ import { boundsOf } from '../../course/make-world.ts';
 import { allTests, filesOf, type Suite, type Test, testsAndChecks, type Visibility } from '../../course/suite.ts';
 import { GuestGone } from '../../sandbox/process/frames.ts';
 import type { Asked, CachedResult, Progress } from '../api.ts';
-import { judgeTest, stoppedIn, type TestJob, unjudged } from '../kinds/judge-test.ts';
+import { harmFoundIn, judgeTest, stoppedIn, type TestJob, unjudged } from '../kinds/judge-test.ts';
 import { budgetOf, onFloodOf } from '../kinds/message-budget.ts';
 import { shareOf } from '../kinds/quick.ts';
 import type { Counterexample } from '../report.ts';
 import { type Origin, withTranscriptFields } from '../runs/counterexample.ts';
 import type { RunCache } from '../runs/run-cache.ts';
+import { searchHarm } from '../runs/search-harm.ts';
 import { leftOut, type RuleVerdict, rejected, skipped, stopped } from '../verdict.ts';
 import type { Runner } from '../workers/guest-runner.ts';
 import { onAllRuns } from './cut-short.ts';
 import { failsFast, isLong, isRedundant, severityIn } from './fail-fast.ts';
-import { type Batch, isQuick, type LabJob, resultId, wantsPart } from './lab-job.ts';
+import { harmSearchOf } from './harm.ts';
+import { type Batch, type HarmBatch, harmBatch, isQuick, type LabJob, resultId, wantsPart } from './lab-job.ts';
 import { judgeWithLiberties } from './reliance.ts';
 import type { JudgedTest } from './score.ts';
 import { type Sharing, TestQueue } from './test-queue.ts';
@@ -109,7 +111,13 @@ export function judgeCheck(job: LabJob, suite: Suite, check: Test, session: Grad
 }
 
 /** Judges one batch of a storm's extra runs, whose seeds do not depend on the course key, or reruns a test. */
-export function judgeBatch(job: LabJob, suite: Suite, test: Test, batch: Batch, session: GradingSession): JudgedTest {
+export function judgeBatch(
+  job: LabJob,
+  suite: Suite,
+  test: Test,
+  batch: Exclude<Batch, HarmBatch>,
+  session: GradingSession,
+): JudgedTest {
   const cached = job.cached?.get(resultId(test.id, batch));
   if (cached !== undefined) return { ...restored(cached, job), batch };
   const wanted = wantedTests(job, suite);
@@ -119,6 +127,33 @@ export function judgeBatch(job: LabJob, suite: Suite, test: Test, batch: Batch, 
   const seeded = isRerun ? job : { ...job, official: undefined, firstSeed: 1 + batch * runsOf(test) };
   const budget = budgetOf(job.manifest, test.id, isRerun ? batch : 'finish');
   return { ...judgeOne({ ...testJobOf(seeded, suite, test, session, progress), budget }, job, suite, session), batch };
+}
+
+/** Searches for the harm of a part's safety violations. Undefined if it has no worlds for that. */
+export function judgeHarm(job: LabJob, suite: Suite, part: string, session: GradingSession): JudgedTest | undefined {
+  const batch = harmBatch(part);
+  const cached = job.cached?.get(batch);
+  if (cached !== undefined) return { ...restored(cached, job), batch };
+  const wanted = wantedTests(job, suite);
+  const usable = wanted.filter((test) => !filesOf(test).some((file) => job.unusable.has(file)));
+  const search = harmSearchOf(part, job.manifest, usable);
+  const [first] = search?.tests ?? [];
+  if (search === undefined || first === undefined) return undefined;
+  const progress = { place: wanted.findIndex(({ id }) => id === first.id), tests: wanted.length, test: first.id };
+  const testJob = testJobOf(job, suite, first, session, progress);
+  const runner = session.runner();
+  try {
+    const { found, runs } = searchHarm({ ...search, bounds: testJob.bounds, onRun: testJob.onRun }, runner);
+    runner.engineNotes(); // an exception in a walk is not reported
+    const test = found?.test ?? first;
+    return { ...harmFoundIn({ test, visibility: visibilityOf(test, suite) }, runs, found?.failure), batch };
+  } catch (error) {
+    checkCancelled(session);
+    runner.discard();
+    const ruleVerdict = stoppedBy(error);
+    if (ruleVerdict === undefined) throw mistakeInTest(first, `In the search for harm: ${errorMessage(error)}`);
+    return { ...stoppedIn(testJob, ruleVerdict), batch };
+  }
 }
 
 function judgeOrRestore(

@@ -25,11 +25,19 @@ export function extraBatchesOf(asked: Asked): number[] {
   return official === undefined ? all.slice(1) : all;
 }
 
-/** A further result of a test: a batch of its extra runs, or its own runs again, with this `Budget.onFlood`. */
-export type Batch = number | 'sample' | 'finish';
+/** The result of the search for harm in one part. It is that of the test in which harm was found, if any was. */
+export type HarmBatch = `harm in ${string}`;
+export const harmBatch = (part: string): HarmBatch => `harm in ${part}`;
+export const isHarmBatch = (batch: Batch | undefined): batch is HarmBatch => String(batch).startsWith(harmBatch(''));
+
+/** A further result of a test: a batch of its extra runs, its own runs again with this `Budget.onFlood`, or harm. */
+export type Batch = number | 'sample' | 'finish' | HarmBatch;
 
 /** Names the result of a test, or one of its further results. */
-export const resultId = (test: string, batch?: Batch): string => (batch === undefined ? test : `${test} ${batch}`);
+export function resultId(test: string, batch?: Batch): string {
+  if (batch === undefined) return test;
+  return isHarmBatch(batch) ? batch : `${test} ${batch}`;
+}
 
 /** A part or a test that is asked for by name is judged even if it is not assigned. */
 export function wantsPart({ part, parts, test }: Asked, id: string): boolean {

@@ -9,19 +9,21 @@ import { describeUnshrunk, failsWithOrdinaryValues, shrinkFailure } from '../run
 import { notRunAfter, type RuleVerdict, skipped } from '../verdict.ts';
 import { withExtraRuns } from './extra-runs.ts';
 import { failsFast, isRedundant, severityIn } from './fail-fast.ts';
-import { failuresOf, withCheckedDiagnoses, withRecordedRuns } from './failures.ts';
+import { failuresOf, withCheckedDiagnoses, withHarm, withRecordedRuns } from './failures.ts';
 import { withFloodsFinished } from './floods.ts';
+import { withOnlyStep } from './harm.ts';
 import { finishedFirst, type Occurrence, unstartedParts } from './importance.ts';
 import {
   checkCancelled,
   type GradingSession,
   judgeBatch,
   judgeCheck,
+  judgeHarm,
   originOf,
   visibilityOf,
   wantedTests,
 } from './judge-tests.ts';
-import { type Batch, isQuick, type LabJob, wantsPart } from './lab-job.ts';
+import { type Batch, type HarmBatch, harmBatch, isQuick, type LabJob, resultId, wantsPart } from './lab-job.ts';
 import { isUnstarted, judgeLesson } from './next-steps.ts';
 import { type JudgedTest, scoreParts, totals } from './score.ts';
 import { withShownRuns } from './shown-runs.ts';
@@ -45,14 +47,19 @@ export function reportOf(job: LabJob, suite: Suite, judged: readonly JudgedTest[
   const wanted = wantedTests(job, suite);
   const own = countedTests(job, wanted, suite, judged);
   const batches: JudgedTest[] = [];
-  const batchOf = (test: Test, batch: Batch) => {
-    const known = judged.find((it) => it.result.id === test.id && it.batch === batch);
-    const found = known ?? judgeBatch(job, suite, test, batch, session);
-    if (known === undefined) batches.push(found);
+  /** A further result that may be known already. */
+  const further = <T extends JudgedTest | undefined>(id: string, judge: () => T) => {
+    const known = judged.find(({ result, batch }) => batch !== undefined && resultId(result.id, batch) === id);
+    if (known !== undefined) return known;
+    const found = judge();
+    if (found !== undefined) batches.push(found);
     return found;
   };
+  const batchOf = (test: Test, batch: Exclude<Batch, HarmBatch>) =>
+    further(resultId(test.id, batch), () => judgeBatch(job, suite, test, batch, session));
+  const harmIn = (part: string) => further(harmBatch(part), () => judgeHarm(job, suite, part, session));
   const finished = withFloodsFinished(own, job, suite, batchOf);
-  const searched = withExtraRuns(finished, job, suite, batchOf);
+  const { judged: searched, harmSearchRuns } = withExtraRuns(finished, job, suite, { batchOf, harmIn });
   const byId = withWaiting(searched, job, suite);
   const counted = testsAndChecks(suite).flatMap(({ id }) => byId.get(id) ?? []);
   // With --test, only the points that depend on that test count.
@@ -96,7 +103,15 @@ export function reportOf(job: LabJob, suite: Suite, judged: readonly JudgedTest[
       return simulate({ ...shrinking, test, isNamed: job.test === test.id }, occurrence.failure, session.runner());
     };
   const { failures: shrunk, engineNotes, made } = failuresOf(groups, job.show, runBy(shrinkFailure), job.showsMore);
-  const failures = withCheckedDiagnoses(shrunk, groups, (it) => runBy(failsWithOrdinaryValues)(it) ?? false);
+  const checked = withCheckedDiagnoses(shrunk, groups, (it) => runBy(failsWithOrdinaryValues)(it) ?? false);
+  const recorded = job.showsMore && job.official ? withRecordedRuns(checked, groups, runBy(describeUnshrunk)) : checked;
+  const failures = withHarm(recorded, groups, (harm, step) => {
+    const test = wanted.find(({ id }) => id === harm.test.id);
+    if (test?.kind !== 'storm' && test?.kind !== 'scenario') return undefined;
+    const withStep = { ...shrinking, test, step: withOnlyStep(test, step, wanted), isNamed: job.test === test.id };
+    const isShrunk = checked[groups.indexOf(step)]?.counterexample !== null;
+    return (isShrunk ? shrinkFailure : describeUnshrunk)(withStep, harm.failure, session.runner());
+  });
   const report: GradeReport = {
     format: 7,
     lab: { id: manifest.id, title: manifest.title },
@@ -114,7 +129,8 @@ export function reportOf(job: LabJob, suite: Suite, judged: readonly JudgedTest[
     ...(wanted.some((test) => standInsOf(test, job).length > 0) && { hasStandIns: true }),
     ...totals(parts),
     problems: problemsOf(job, all),
-    failures: job.showsMore && job.official ? withRecordedRuns(failures, groups, runBy(describeUnshrunk)) : failures,
+    ...(harmSearchRuns > 0 && { harmSearchRuns }),
+    failures,
     unstarted,
     ...(steps.length > 0 && { nextSteps: steps }),
     ...(lesson && { lesson }),

@@ -58,7 +58,13 @@ export function withShownRuns(report: GradeReport, job: LabJob, suite: Suite, se
     const withLines = withLoopLines(counterexample);
     return { ...failure, where: withLines.where, counterexample: withLines };
   };
-  const failures = report.failures.map(detailed);
+  const withDetailedHarm = (failure: Failure): Failure => {
+    const { harm } = failure;
+    return harm
+      ? { ...failure, harm: { ...harm, counterexample: detailed({ ...failure, ...harm }).counterexample } }
+      : failure;
+  };
+  const failures = report.failures.map(detailed).map(withDetailedHarm);
   const nextSteps = report.nextSteps?.map((step) => ({ ...step, failure: detailed(step.failure) }));
   const completed = { ...report, failures, ...(nextSteps && { nextSteps }) };
 

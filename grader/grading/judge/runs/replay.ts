@@ -36,8 +36,12 @@ export async function replayTranscript(transcript: Transcript, labs: readonly st
     });
     const replayed = { judged, events: withDetails(events, transcript.details ?? []) };
     const counterexample = stagedCounterexampleOf(test, transcript.seed, replayed, manifest, suite);
-    const { diagnosis, needed } = transcript;
-    const saved = { ...(diagnosis && { diagnosis }), ...(needed && { needed: [...needed] }) };
+    const { diagnosis, needed, violatedStep } = transcript;
+    const saved = {
+      ...(diagnosis && { diagnosis }),
+      ...(needed && { needed: [...needed] }),
+      ...(violatedStep && { violatedStep }),
+    };
     if (counterexample !== null) return { kind: 'fails', counterexample: { ...counterexample, ...saved }, stale };
     return { kind: 'holds', run: openedRunOf(test, transcript.seed, replayed, suite), stale };
   } catch {

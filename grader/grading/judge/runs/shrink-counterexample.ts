@@ -13,22 +13,24 @@ import type { NodeBackend } from '../../../engine/simulator/backend.ts';
 import type { Bounds } from '../../../engine/simulator/effects.ts';
 import { ReplayMismatch } from '../../../engine/simulator/node-error-bytes.ts';
 import type { ChoicePoint } from '../../../engine/simulator/observer.ts';
-import type { TraceEvent } from '../../../engine/trace/events.ts';
+import { isWalk, withoutOmittedMoves } from '../../../engine/simulator/walk-moves.ts';
+import { eventOf, type TraceEvent } from '../../../engine/trace/events.ts';
 import type { Choice } from '../../../engine/trace/transcript.ts';
 import { isForgoing } from '../../course/liberties.ts';
 import { type Run, type WorldTest, worldOf } from '../../course/make-world.ts';
 import { withOnly } from '../../course/rules-of.ts';
 import { GuestGone } from '../../sandbox/process/frames.ts';
 import type { Shown, TestFailure } from '../kinds/test-failure.ts';
+import type { Counterexample } from '../report.ts';
 import type { Runner } from '../workers/guest-runner.ts';
-import { describeRun, type Origin, withDiagnosis } from './counterexample.ts';
+import { describeRun, type Origin, withDiagnosis, withViolatedStep } from './counterexample.ts';
 import { type Ending, judgeRun } from './judge-run.ts';
 import { withNeeded } from './needed.ts';
 import { diagnosisOf, hasSameSchedule } from './unusual-values.ts';
 
 /** The maximum number of replays for one failing run. */
 export const REPLAYS_MAX = 400;
-/** The maximum number of events in all those replays: about half a second's worth, and more for a named test. */
+/** The maximum number of events in all those replays: about half a second's worth, and more for a named test or a walk. */
 const budgets = { usual: 20_000, named: 60_000 };
 /** The guest runs ahead of the judge, which wastes too much if the candidates have more events than this. */
 const BATCHED_MAX = 100;
@@ -41,6 +43,8 @@ export interface Shrinking {
   readonly origin: Origin;
   /** Whether the test was asked for by name, which is worth more replays of a long run. */
   readonly isNamed: boolean;
+  /** The same test with only one step. If present, the run must still violate that first, and its result says where. */
+  readonly step?: WorldTest;
   /** Called before each replay. It throws if the job has been cancelled. */
   readonly checkCancelled: () => void;
 }
@@ -103,7 +107,8 @@ interface Simulated {
 }
 
 /** `length`: the guest need not simulate more events than this. A path of a model check ends by itself. */
-function simulate({ test, bounds, origin }: Shrinking, run: Run, length: number, runner: Runner) {
+function simulate(job: Shrinking, run: Run, length: number, runner: Runner) {
+  const { test, bounds, origin } = job;
   runner.engineNotes();
   runner.begin(test, [test.kind === 'model-check' ? run : { ...run, eventsMax: length }]);
   const { ending } = judgeRun(test, run, runner.next(), bounds);
@@ -111,7 +116,23 @@ function simulate({ test, bounds, origin }: Shrinking, run: Run, length: number,
   runner.end();
   const counterexample = describeRun(test, run, answers, bounds, origin);
   const engineNote = ending.kind === 'node-error' ? runner.engineNotes().at(-1) : undefined;
-  return counterexample === null ? undefined : { shown: { counterexample, engineNote }, ending, answers };
+  if (counterexample === null) return undefined;
+  const step = violatedStepIn(job, run, length, answers);
+  const shown = { counterexample: step ? withViolatedStep(counterexample, step) : counterexample, engineNote };
+  return { shown, ending, answers };
+}
+
+/** How the first so many events of a recorded run violate the job's step. Undefined if they do not, or it has none. */
+function violatedStepIn(
+  { step, bounds }: Shrinking,
+  run: Run,
+  eventsMax: number,
+  answers: Uint8Array,
+): Counterexample['violatedStep'] {
+  const { ending } = step ? judgeRun(step, { ...run, eventsMax }, new Player(new Reader(answers)), bounds) : {};
+  if (ending?.kind !== 'violated' || ending.violation.property === null) return undefined;
+  const { property, found, because } = ending.violation;
+  return { id: property.id, event: eventOf(found), because };
 }
 
 /**
@@ -133,14 +154,14 @@ function shrinkRun(
 ): Shown | undefined {
   const { test, bounds, isNamed } = job;
   // A model check has already found a shortest path, and a run with other choices is the one that was asked for.
-  if (test.kind === 'model-check' || !run.choices.every(isForgoing)) return undefined;
+  if (test.kind === 'model-check' || !(isWalk(run.choices) || run.choices.every(isForgoing))) return undefined;
   // A Todo says what to write next, not what went wrong.
   if (ending.kind === 'node-error' && ending.nodeError.kind === 'todo') return undefined;
   const scripted = test.kind === 'scenario';
   const trial = runTrial(test, run, new Player(new Reader(answers)), bounds);
   if (trial === undefined) return undefined;
   const planOf = (choices: readonly Choice[]) => worldOf(test, run.seed, substitutesOf(choices)).plan;
-  const budget = { replays: REPLAYS_MAX, events: isNamed ? budgets.named : budgets.usual };
+  const budget = { replays: REPLAYS_MAX, events: isNamed || isWalk(run.choices) ? budgets.named : budgets.usual };
   const {
     choices,
     replays,
@@ -149,7 +170,7 @@ function shrinkRun(
   // The reader knows what the script does, so change the run only if that saves events or takes a substitute.
   const isSimpler = simplest.events < trial.events || simplest.offers?.length !== trial.offers?.length;
   if (choices.length === 0 || (scripted && !isSimpler)) return withValueDiagnosis(job, run, trial, original, runner);
-  const smaller = { seed: run.seed, choices: [...run.choices, ...choices] };
+  const smaller = { seed: run.seed, choices: withoutOmittedMoves([...run.choices, ...choices]) };
   const shown = simulate(job, smaller, simplest.events, runner)?.shown;
   if (shown === undefined) return undefined;
   const counterexample = { ...shown.counterexample, shrunk: { fromEvents: trial.events, replays } };
@@ -201,8 +222,9 @@ export function failsWithOrdinaryValues(shrinking: Shrinking, failure: TestFailu
 }
 
 const replayer =
-  ({ test, bounds, checkCancelled }: Shrinking, { seed, choices: kept }: Run, runner: Runner): Replay =>
+  (job: Shrinking, { seed, choices: kept }: Run, runner: Runner): Replay =>
   (candidates, failure, eventsMax) => {
+    const { test, bounds, step, checkCancelled } = job;
     const runs = candidates.map((choices): Run => ({ seed, choices: [...kept, ...choices], eventsMax }));
     const size = eventsMax > BATCHED_MAX ? 1 : runs.length;
     let found: ReturnType<Replay>;
@@ -212,6 +234,7 @@ const replayer =
       const backend = runner.next();
       const trial = ifPossible(() => runTrial(test, run, backend, bounds));
       if (trial?.failure !== failure || trial.events > eventsMax) continue;
+      if (step && !ifPossible(() => violatedStepIn(job, run, trial.events, runner.answers()))) continue;
       found = { place, trial };
       break;
     }

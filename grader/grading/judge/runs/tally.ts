@@ -11,6 +11,7 @@ import {
   ruleFailure,
   severityOf,
   type TestFailure,
+  withStepsBefore,
 } from '../kinds/test-failure.ts';
 import {
   judgeRule,
@@ -127,12 +128,7 @@ export class Tally {
     });
     if (ending.kind === 'node-error') found.push({ ...nodeErrorFailure(ending.nodeError), length: events });
     return found.map((plain) => {
-      const steps = plain.isGuarantee ? found.filter((it) => isStep(it) && it.length <= plain.length) : [];
-      const failure = {
-        ...plain,
-        ...(hasOurPeers && { hasOurPeers }),
-        ...(steps.length > 0 && { afterSteps: steps.map(({ id }) => id) }),
-      };
+      const failure = { ...withStepsBefore(plain, found), ...(hasOurPeers && { hasOurPeers }) };
       // After a safety violation, even an exception may be only a symptom.
       const least = Math.max(failure.severity, severityOf('safety'));
       const isConsequence = found.some(({ length, severity }) => length < failure.length && severity <= least);
@@ -176,8 +172,6 @@ export class Tally {
     });
   }
 }
-
-const isStep = ({ severity, isGuarantee }: TestFailure): boolean => severity === severityOf('safety') && !isGuarantee;
 
 /** Failures with one id may still differ in what they mean for a cap, so none of these kinds may displace another. */
 const keyOf = ({ id, isGuarantee = false, capsOnlyWithHarm = false, hasOurPeers = false }: TestFailure): string =>

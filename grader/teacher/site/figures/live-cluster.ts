@@ -2,10 +2,11 @@
 import type { Json, NodeId } from '#contract';
 import { toMicros } from '../../../engine/base/time.ts';
 import { LiveBackend } from '../../../engine/simulator/live-backend.ts';
-import { FOREVER_MS, ManualWorld } from '../../../engine/simulator/manual-world.ts';
+import { ManualWorld } from '../../../engine/simulator/manual-world.ts';
 import { blind } from '../../../engine/simulator/observer.ts';
 import type { NetworkPlan, WorldPlan } from '../../../engine/simulator/plan.ts';
 import { RunState } from '../../../engine/simulator/run-state.ts';
+import { FOREVER_MS } from '../../../engine/simulator/take-over.ts';
 import { nodeStatesOf, phraseOf } from '../../../engine/trace/describe-stage.ts';
 import type { TraceEvent } from '../../../engine/trace/events.ts';
 import type { StageDescription } from '../../../engine/trace/stage.ts';

@@ -1,0 +1,76 @@
+/** What the search for harm (`runs/search-harm.ts`) watches in a part, and how its result joins the report. */
+import type { AnyProperty } from '../../../engine/checkers/property.ts';
+import type { Manifest } from '../../course/manifest.ts';
+import { isRemark } from '../../course/rules-of.ts';
+import { filesOf, type Scenario, type Storm, type Test } from '../../course/suite.ts';
+import { isStep, showsHarmOf } from '../kinds/test-failure.ts';
+import type { PartResult } from '../report.ts';
+import type { HarmSearch } from '../runs/search-harm.ts';
+import type { Occurrence, Occurrences } from './importance.ts';
+import type { JudgedTest } from './score.ts';
+
+/**
+ * Whether the part violates a safety rule, and either no run shows any harm, or none shows how it follows from a
+ * violated step. A part that builds on a capped one has nothing left to decide.
+ */
+export function lacksHarm({ id, cap, properties, charges }: PartResult, judged: readonly JudgedTest[]): boolean {
+  if (cap !== null && (cap.part !== id || cap.cause === 'gives-up')) return false;
+  const violated = [...properties, ...charges].filter((it) => it.class === 'safety' && it.verdict === 'violated');
+  const own = judged
+    .flatMap(({ result, failures }) => (result.part === id ? failures : []))
+    .filter((failure) => violated.some((it) => it.id === failure.id && it.of > 0));
+  const wanted = own.some(isStep) ? own.filter(isStep) : own;
+  const all = judged.flatMap(({ failures }) => failures);
+  return wanted.length > 0 && !wanted.some((it) => all.some((failure) => showsHarmOf(it.id, failure)));
+}
+
+/**
+ * The worlds in which to search for a part's harm, among `tests`. They are the part's own if its manifest allows that.
+ * Otherwise they are those of the next regular part that does and that runs the same files, as when only the last part
+ * runs all of a program's nodes together. Undefined if there are none.
+ */
+export function harmSearchOf(
+  part: string,
+  manifest: Manifest,
+  tests: readonly Test[],
+): Pick<HarmSearch, 'tests' | 'faults'> | undefined {
+  const host = manifest.parts.find(({ id, bonus, harmSearch }) => harmSearch && (id === part || (id > part && !bonus)));
+  if (host?.harmSearch === undefined) return undefined;
+  const counts = (rule: AnyProperty) => rule.class === 'safety' && !isRemark(rule.id, manifest);
+  const files = tests.flatMap((test) => (test.part === part ? filesOf(test) : []));
+  const steps = stepsOf(part, tests).filter(counts);
+  const watched = tests
+    .filter((test) => test.kind === 'storm' || test.kind === 'scenario')
+    .filter((test) => test.part === host.id && filesOf(test).some((file) => files.includes(file)))
+    .map((test) => {
+      const own = test.properties.filter((it) => counts(it) && (it.isGuarantee || host.id === part));
+      return { ...test, properties: [...own, ...steps.filter(({ id }) => !own.some((it) => it.id === id))] };
+    })
+    .filter(({ properties }) => properties.some(({ isGuarantee }) => isGuarantee));
+  return watched.length === 0 ? undefined : { tests: watched, faults: host.harmSearch.faults };
+}
+
+/** The rules other than guarantees that the part's storms judge, each as the first of them does. */
+function stepsOf(part: string, tests: readonly Test[]): AnyProperty[] {
+  const steps: AnyProperty[] = [];
+  for (const test of tests)
+    if (test.kind === 'storm' && test.part === part)
+      steps.push(...test.properties.filter(({ id, isGuarantee }) => !isGuarantee && !steps.some((it) => it.id === id)));
+  return steps;
+}
+
+/** The test with only this step, as it or else the step's part judges it. */
+export function withOnlyStep<T extends Storm | Scenario>(test: T, step: Occurrences, tests: readonly Test[]): T {
+  const isIt = ({ id, isGuarantee }: AnyProperty) => id === step.all[0].failure.id && !isGuarantee;
+  const own = test.properties.filter(isIt);
+  return { ...test, properties: own.length > 0 ? own : stepsOf(step.part, tests).filter(isIt) };
+}
+
+/** The shortest run among the program's own nodes in which this violated step is followed by a violated guarantee. */
+export function harmAfter(step: Occurrences, groups: readonly Occurrences[]): Occurrence | undefined {
+  const { id } = step.all[0].failure;
+  return groups
+    .flatMap(({ all }) => all)
+    .filter(({ failure }) => showsHarmOf(id, failure) && failure.afterSteps?.includes(id))
+    .sort((a, b) => a.failure.length - b.failure.length)[0];
+}
