@@ -88,7 +88,7 @@ const figures: Record<string, Record<string, number>> = {
     'have # faults': constant('teacher/check/check-correct', 'faults'),
   },
   'grader/docs/lab-reference.md': {
-    'worth # points in all': constant('teacher/check/check-points', 'costsAndConventions'),
+    'worth # points in all': constant('grading/judge/lab/own-nodes', 'MINOR_POINTS_MAX'),
     'in # % of the runs': constant('grading/course/fault-profile', 'shareOfRuns') * 100,
     'of # deliveries': constant('teacher/check/check-correct', 'deliveries'),
     'and # faults': constant('teacher/check/check-correct', 'faults'),
@@ -147,7 +147,7 @@ const figures: Record<string, Record<string, number>> = {
     'has # million extra': constant('grading/compiler/wrap', 'PRINT_STEPS') / 1e6,
   },
   'labs/points.md': {
-    'most # in a whole lab': constant('teacher/check/check-points', 'costsAndConventions'),
+    'most # in a whole lab': constant('grading/judge/lab/own-nodes', 'MINOR_POINTS_MAX'),
   },
   'labs/testing.md': {
     'within # seconds': seconds('student/testing/cluster', 'withinMs'),

@@ -11,7 +11,7 @@ export interface Batch {
 export const areas: Readonly<Record<string, Readonly<Record<string, Batch>>>> = {
   points: {
     score: {
-      files: ['grading/judge/lab/score.ts'],
+      files: ['grading/judge/lab/score.ts', 'grading/judge/lab/own-nodes.ts'],
       tests: ['grading/judge/lab/score.test.ts'],
     },
     verdicts: {

@@ -77,8 +77,8 @@ export const pruneOf = (liberty: Liberty, peers: readonly NodeId[]): Prune<Watch
   when: ({ isTaken }) => isTaken,
 });
 
-/** An invariant, with the liberty's id: no node takes it, except for these peers. */
-export const neverTaken = (liberty: Liberty, peers: readonly NodeId[]): AnyProperty =>
+/** An invariant, with the liberty's id: no node takes it, except for these. */
+export const neverTaken = (liberty: Liberty, exempt: readonly NodeId[]): AnyProperty =>
   property<Watching>({
     ...liberty.convention,
     id: liberty.id,
@@ -88,7 +88,7 @@ export const neverTaken = (liberty: Liberty, peers: readonly NodeId[]): AnyPrope
     initial: () => unwatched(liberty),
     on: {
       send(state, send) {
-        const { isTaken } = watch(liberty, state, send, !peers.includes(send.node));
+        const { isTaken } = watch(liberty, state, send, !exempt.includes(send.node));
         return isTaken ? new Violation({ facts: [send.ref] }, `${send.node} ${liberty.does}.`) : state;
       },
     },

@@ -16,11 +16,6 @@ export interface Liberty<Memory = any, Message = Json> {
   /** What a program violates if it relies on its peers never doing that. */
   readonly convention: Rule;
   /**
-   * The id of a public scenario in which a played peer takes it. The scenario should also reach the same situations
-   * without it, so that a bug which does not need the liberty makes it fail either way.
-   */
-  readonly triedIn: string;
-  /**
    * The ids of public scenarios and storms in which the program's own nodes are watched. Together with `alsoWatchedIn`,
    * they must give those nodes every kind of occasion to take it. Otherwise an unsafe program is excused.
    */

@@ -72,6 +72,8 @@ export const PropertyResult = Type.Object(
     because: nullable(Type.String()),
     /** The tests that judge it. */
     tests: Type.Array(Type.String()),
+    /** Set for a violated liveness rule if its part works among the program's own nodes (`lab/own-nodes.ts`). */
+    isOnlyWithOurPeers: Type.Optional(Type.Boolean()),
   },
   closed,
 );
@@ -110,12 +112,14 @@ export const PartResult = Type.Object(
     bonus: Type.Boolean(),
     /** The parts that it builds on, directly or indirectly. */
     buildsOn: Ids,
-    /** The points of its `properties`, less its `charges`, and at most its `cap`. */
+    /** The points of its `properties`, less its `charges`, plus its `refund`, and at most its `cap`. */
     points: Type.Integer(),
     of: Type.Integer(),
     properties: Type.Array(PropertyResult),
     /** Rules of earlier parts that only this part's tests found violated. Their points come off this part. */
     charges: Type.Array(PropertyResult),
+    /** What costs, conventions and rules with `isOnlyWithOurPeers` would take beyond their limit. Absent if 0. */
+    refund: Type.Optional(Type.Integer()),
     cap: nullable(Cap),
     /** The violated protocol steps that would cap the part if a run showed their harm. Absent if there are none. */
     uncappedSteps: Type.Optional(Ids),
@@ -200,6 +204,8 @@ export const TestResult = Type.Object(
     intensity: Type.Object({ events: Type.Integer(), deliveries: Type.Integer(), faults: Type.Integer() }, closed),
     /** The most messages in one run, as its budget counts them. Absent if the test simulated no run. */
     mostMessages: Type.Optional(Type.Integer()),
+    /** Present if the test or the solution plays a peer in some simulated run. */
+    hasOurPeers: Type.Optional(Type.Boolean()),
     /** Present if runs were stopped or left out because of floods (`kinds/message-budget.ts`). */
     isFlooded: Type.Optional(Type.Boolean()),
     /** How far a model check got; null for other tests, and when only one of its paths was run. */

@@ -2,6 +2,7 @@
  * A report in the formats of autograding platforms. Each of their "tests" is one rule, in the order of the manifest.
  */
 
+import { isCostOrConvention } from '../../grading/judge/lab/own-nodes.ts';
 import { isOpen, openPoints } from '../../grading/judge/lab/score.ts';
 import type { GradeReport, PartResult, PropertyResult } from '../../grading/judge/report.ts';
 import { consequenceLines } from '../../views/reports/consequence.ts';
@@ -25,14 +26,18 @@ function clipped(text: string, bytesMax: number): string {
 }
 
 /**
- * The part's rules, with its charges and its cap taken off the last ones. The platforms have no negative scores, and
- * some require that the rules add up to the total.
+ * The part's rules, with its charges and its cap taken off the last ones, and its refund given to the first that it
+ * is for. The platforms have no negative scores, and some require that the rules add up to the total.
  */
 function withDeductions(part: PartResult) {
   const reasons = [...part.charges.map((it) => chargeSentence(it, part)), ...capSentences([part])].join(' ');
   let left = part.points;
+  let surplus = Math.max(0, part.points - part.properties.reduce((sum, { points }) => sum + points, 0));
   return [...part.properties.filter(isListed), ...part.charges.map((it) => ({ ...it, of: 0 }))].map((rule) => {
-    const points = Math.min(rule.points, left);
+    const isRefunded = rule.verdict === 'violated' && (rule.isOnlyWithOurPeers || isCostOrConvention(rule));
+    const refund = isRefunded ? Math.min(rule.of, surplus) : 0;
+    surplus -= refund;
+    const points = Math.min(rule.points + refund, left);
     left -= points;
     return { part, rule: { ...rule, points, because: points < rule.points ? reasons : rule.because } };
   });

@@ -5,16 +5,14 @@
 import type { Duty, Manifest } from '../../grading/course/manifest.ts';
 import { isRemark, rulesOf } from '../../grading/course/rules-of.ts';
 import type { Rule, Test } from '../../grading/course/suite.ts';
+import { isCostOrConvention, MINOR_POINTS_MAX } from '../../grading/judge/lab/own-nodes.ts';
 import { pointsOf, safetyCapOf } from '../../grading/judge/lab/score.ts';
 import type { GradeReport, PropertyResult } from '../../grading/judge/report.ts';
 import type { Variant } from '../../grading/loader/variants.ts';
 import { type Caught, type LabCheck, rulesIn, sourceOf } from './lab-check.ts';
 
 /** All in points. The bounds on scores leave out the bonus. */
-const limits = { unsafe: 85, safeAndLive: 90, costsAndConventions: 10 } as const;
-
-export const isCostOrConvention = (rule: Pick<Rule, 'class'> | undefined): boolean =>
-  rule?.class === 'cost' || rule?.class === 'convention';
+const limits = { unsafe: 85, safeAndLive: 90, costsAndConventions: MINOR_POINTS_MAX } as const;
 
 export const rulesById = (tests: readonly Test[]): ReadonlyMap<string, Rule> =>
   new Map(tests.flatMap((test) => rulesOf(test)).map((rule) => [rule.id, rule]));

@@ -4,8 +4,9 @@ import { listOf } from '../../engine/trace/text.ts';
 import type { Manifest } from '../../grading/course/manifest.ts';
 import { basesOf, isRemark, rulesOf } from '../../grading/course/rules-of.ts';
 import type { Rule, Test } from '../../grading/course/suite.ts';
+import { isCostOrConvention } from '../../grading/judge/lab/own-nodes.ts';
 import { safetyCapOf } from '../../grading/judge/lab/score.ts';
-import { isCostOrConvention, rulesById } from './check-points.ts';
+import { rulesById } from './check-points.ts';
 import { wrapped } from './wrapped.ts';
 
 const GUARANTEE = 'a guarantee';

@@ -1,4 +1,4 @@
-/** Explains why a part has fewer points than its rules add up to (`grading/judge/lab/score.ts`). */
+/** Explains why a part's points are not what its rules add up to (`grading/judge/lab/score.ts`). */
 
 import { listOf } from '../../engine/trace/text.ts';
 import type { GradeReport, PartResult, PropertyResult } from '../../grading/judge/report.ts';
@@ -12,8 +12,10 @@ export const isListed = ({ of, verdict }: PropertyResult): boolean =>
   of > 0 || verdict === 'remark' || verdict === 'violated';
 
 /** The part's points before its cap. */
-const uncappedPoints = ({ properties, charges }: PartResult): number =>
-  Math.max(0, properties.reduce((sum, it) => sum + it.points, 0) - charges.reduce((sum, it) => sum + it.of, 0));
+function uncappedPoints({ properties, charges, refund = 0 }: PartResult): number {
+  const earned = properties.reduce((sum, it) => sum + it.points, 0);
+  return Math.max(0, earned - charges.reduce((sum, it) => sum + it.of, 0) + refund);
+}
 
 /** The points that the cap takes from the part. */
 export const cappedPoints = (part: PartResult): number => uncappedPoints(part) - part.points;
@@ -74,6 +76,24 @@ export const chargeSentence = ({ id, of }: PropertyResult, part: PartResult): st
   `${id} is a rule of an earlier part, but the tests of part ${part.id} found the violation, so part ${part.id} ` +
   `loses up to ${plural(of, 'point')} for it.`;
 
+/** For the line in a part's list of rules. */
+export const refundWords = 'costs, conventions and getting stuck only with our peers have reached their limit';
+
+/** One sentence for each part that gets stuck only with our peers. */
+export const ownNodesSentences = (parts: readonly PartResult[]): string[] =>
+  parts.flatMap(({ id, properties, charges }) => {
+    const rules = [...properties, ...charges].filter((it) => it.isOnlyWithOurPeers).map((it) => it.id);
+    return rules.length === 0
+      ? []
+      : `In the tests of part ${id}, your program works among its own nodes. It violates ${listOf(rules)} only with ` +
+          'the peers that we play.';
+  });
+
+const refundSentences = (parts: readonly PartResult[]): string[] =>
+  parts.flatMap(({ id, refund }) =>
+    refund === undefined ? [] : `Part ${id} gets ${plural(refund, 'point')} back, because ${refundWords}.`,
+  );
+
 /** A safety violation in an earlier part caps this one, and a rule that is violated there loses its points there. */
 const leftOutSentence = ({ id, buildsOn }: PartResult): string =>
   `This leaves out the tests of ${partWords(buildsOn)}. A failure there can change the points of part ${id}.`;
@@ -104,6 +124,8 @@ export function scoreSentences(report: GradeReport): string[] {
   return [
     ...capSentences(parts.filter((part) => uncappedPoints(part) > 0 && !lesson?.waiting.includes(part.id))),
     ...unshownHarmWords(report),
+    ...ownNodesSentences(parts),
+    ...refundSentences(parts),
     ...(only === undefined || only.buildsOn.length === 0 ? [] : [leftOutSentence(only)]),
     ...extraRunSentences(tests),
     ...skippedSentences(tests),

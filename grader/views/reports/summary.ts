@@ -3,7 +3,7 @@
 import { widthOf } from '../../engine/trace/text.ts';
 import type { GradeReport, PartResult, PropertyResult, TestResult, Verdict } from '../../grading/judge/report.ts';
 import { programName } from './commands.ts';
-import { cappedPoints, capWords, chargeSentence, isListed } from './deductions.ts';
+import { cappedPoints, capWords, chargeSentence, isListed, refundWords } from './deductions.ts';
 import { distributionLines } from './distributions.ts';
 import { experimentLines } from './experiments.ts';
 import { clip, hang, leftAndRight, padEnd, padStart } from './layout.ts';
@@ -72,6 +72,11 @@ function partBlock(
   for (const rule of part.charges) {
     lines.push(...propertyLines(rule, `-${rule.of}`, tests, columns, style));
     lines.push(...hang('      ', chargeSentence(rule, part), style.width).map(ink.dim));
+  }
+  if (part.refund !== undefined) {
+    const lead = `  ${style.mark('passed')} ${padEnd('refund', columns.verdict)}`;
+    const points = padStart(`+${part.refund}`, columns.points);
+    lines.push(...paintLead(hang(`${lead}  ${points}  `, refundWords, style.width), lead, 'passed', style));
   }
   if (part.cap !== null && cappedPoints(part) > 0) {
     const lead = `  ${style.mark('violated')} ${padEnd('capped', columns.verdict)}`;

@@ -25,7 +25,7 @@ import {
   nodeErrorOf,
   rerunCommand,
 } from './counterexample.ts';
-import { scoreSentences } from './deductions.ts';
+import { ownNodesSentences, scoreSentences } from './deductions.ts';
 import { foldedWarningLines, warningSection } from './diagnostics.ts';
 import { firstSteps } from './first-steps.ts';
 import { isShownAsHarm, unshownHarmWords } from './harm.ts';
@@ -264,7 +264,7 @@ function closing(report: GradeReport, topic: Topic | undefined, style: Style): s
   const explainsPoints =
     style.verbose || seeds.kind === 'official' || topic?.part === undefined || topic.kind === 'bonus';
   const sentences = [
-    ...(explainsPoints ? scoreSentences(report) : unshownHarmWords(report)),
+    ...(explainsPoints ? scoreSentences(report) : [...unshownHarmWords(report), ...ownNodesSentences(report.parts)]),
     ...requestSentences(report),
   ];
   const lines = sentences.flatMap((it) => hang('', it, style.width));

@@ -3,7 +3,14 @@
 import { html, nothing } from 'lit-html';
 import type { GradeReport, PartResult, PropertyResult, TestResult } from '../../grading/judge/report.ts';
 import { isCutOff } from '../../grading/judge/verdict.ts';
-import { cappedPoints, capWords, chargeSentence, isListed, scoreSentences } from '../../views/reports/deductions.ts';
+import {
+  cappedPoints,
+  capWords,
+  chargeSentence,
+  isListed,
+  refundWords,
+  scoreSentences,
+} from '../../views/reports/deductions.ts';
 import { unshownHarmWords } from '../../views/reports/harm.ts';
 import { metricWords } from '../../views/reports/metrics.ts';
 import { isWaiting } from '../../views/reports/next-step.ts';
@@ -71,6 +78,7 @@ export function ruleList(report: GradeReport) {
       ...part.properties.filter(isListed).map((it) => rowOf(it, `${it.points} of ${it.of}`)),
       ...part.charges.map((it) => rowOf(it, `−${it.of}`, chargeSentence(it, part))),
     ];
+    if (part.refund !== undefined) rows.push(resultRow('passed', 'refund', `+${part.refund}`, refundWords));
     // The sentences above the lists explain a cap, except in the report of a single test.
     const why = part.cap !== null && report.asked.test !== null ? capWords(part.cap, part.id) : '';
     if (cappedPoints(part) > 0 && !isWaiting(report, part.id))

@@ -14,7 +14,6 @@ export const presumesAbort = (type: 'decision' | 'answer'): Liberty =>
     id: `presumes-abort-in-${type}`,
     does: `sends the ${type} "abort" for a commit that it has forgotten`,
     convention: sameVoteAgain,
-    triedIn: 'commit-forgotten',
     watchedIn: ['late-questions', 'gentle-commit'],
     alsoWatchedIn: ['questions-after-restart'],
     memory: {

@@ -17,7 +17,6 @@ export const skipsPromise = liberty<{ [acceptorAndNumber: string]: true }>({
   id: 'skips-promise',
   does: 'sends an accept to an acceptor that has not promised its number',
   convention: ofInteroperable,
-  triedIn: 'accept-without-promise',
   watchedIn: ['earlier-proposals', 'changing-majority'],
   alsoWatchedIn: ['head-start-of-two'],
   memory: {
@@ -35,7 +34,6 @@ export const refuses = liberty({
   id: 'refuses',
   does: 'refuses with a message instead of staying silent',
   convention: ofInteroperable,
-  triedIn: 'earlier-proposals',
   watchedIn: ['accept-without-promise'],
   instead: ({ message }) => (message.type === 'refused' ? [] : undefined),
 });

@@ -22,7 +22,6 @@ const commitsAhead = (setting: raft.LibertySetting) =>
     ...setting,
     id: 'commits-ahead',
     does: 'sends a leaderCommit beyond the last index of its request',
-    triedIn: 'commit-ahead',
     instead: ({ message }) =>
       message.type === 'appendEntries' && message.leaderCommit > endOf(message)
         ? [withLimitedCommit(message)]
@@ -30,12 +29,11 @@ const commitsAhead = (setting: raft.LibertySetting) =>
   });
 
 /** The leader in Raft's TLA+ specification sends one entry at a time. */
-const sendsMoreThan = (most: number, triedIn: string, setting: raft.LibertySetting) =>
+const sendsMoreThan = (most: number, setting: raft.LibertySetting) =>
   liberty({
     ...setting,
     id: `sends-more-than-${most}`,
     does: `sends more than ${most === 1 ? 'one entry' : `${most} entries`} in a request`,
-    triedIn,
     instead({ message }, _, isFifo) {
       if (message.type !== 'appendEntries' || message.entries.length <= most) return undefined;
       const { prevLogIndex, prevLogTerm, entries } = message;
@@ -59,7 +57,6 @@ const beatsAhead = (setting: raft.LibertySetting) =>
     ...setting,
     id: 'beats-ahead',
     does: 'sends an empty request with an index that the follower has not acknowledged',
-    triedIn: 'heartbeat-ahead',
     memory: {
       initial: () => ({}),
       note(matches, { node, message }) {
@@ -84,7 +81,6 @@ const omitsHint = (setting: raft.LibertySetting) =>
     ...setting,
     id: 'omits-hint',
     does: 'refuses a request without a hint',
-    triedIn: 'hints-left-out',
     instead: ({ message }) =>
       isRefusal(message) && message.conflictIndex === undefined
         ? [{ ...message, conflictIndex: 1, conflictTerm: message.term }]
@@ -97,17 +93,16 @@ const omitsConflictTerm = (setting: raft.LibertySetting) =>
     ...setting,
     id: 'omits-conflict-term',
     does: 'sends a conflictIndex without a conflictTerm',
-    triedIn: 'hints-left-out',
     instead: ({ message }) =>
       isRefusal(message) && message.conflictIndex !== undefined && message.conflictTerm === undefined
         ? [{ ...message, conflictTerm: 0 }]
         : undefined,
   });
 
-/** `heartbeat-ahead` commits ahead too, so the order matters. */
+/** A failure is blamed on the first that cures it, and a heartbeat that is ahead may commit ahead too. */
 export const replicationLiberties = (setting: raft.LibertySetting): Liberty[] => [
-  sendsMoreThan(ranges.maxEntries.to, 'large-batch', setting),
-  sendsMoreThan(1, 'small-batches', setting),
+  sendsMoreThan(ranges.maxEntries.to, setting),
+  sendsMoreThan(1, setting),
   commitsAhead(setting),
   beatsAhead(setting),
   omitsHint(setting),
@@ -124,7 +119,6 @@ export const refusesOldRequests = (convention: Rule): Liberty =>
     id: 'refuses-old-requests',
     does: 'refuses an appendEntries or installSnapshot from an earlier term instead of staying silent',
     convention,
-    triedIn: 'old-round-refused',
     watchedIn: ['old-requests'],
     alsoWatchedIn: ['old-snapshots'],
     memory: {
@@ -159,7 +153,6 @@ export const omitsEmptyKeys = (convention: Rule): Liberty =>
     id: 'omits-empty-keys',
     does: 'leaves a key with an empty value out of its snapshot',
     convention,
-    triedIn: 'key-left-out',
     watchedIn: ['emptied-key'],
     memory: {
       initial: () => ({}),

@@ -18,7 +18,6 @@ export const saysUp = liberty({
   id: 'says-up',
   does: 'answers `isDown: false` instead of staying silent',
   convention: interoperable,
-  triedIn: 'others-say-up',
   watchedIn: ['asked-about-everybody'],
   alsoWatchedIn: ['sentinels'],
   instead: ({ message }) => (message.type === 'downReply' && !message.isDown ? [] : undefined),

@@ -35,7 +35,6 @@ export const interruptsLease = liberty<{ endsAt: number }>({
   id: 'interrupts-lease',
   does: 'announces a new version while a lease is still running',
   convention: interoperable,
-  triedIn: 'version-during-lease',
   watchedIn: ['primary-dies', 'stale-replica', 'idle-repair', 'master-restarts', 'replicas-restart'],
   memory: {
     initial: () => ({ endsAt: 0 }),

@@ -140,7 +140,6 @@ const liberty = object<Liberty>({
   id: text,
   does: text,
   convention: rule,
-  triedIn: text,
   watchedIn: list(text),
   alsoWatchedIn: optional(list(text)),
   memory: optional(object<NonNullable<Liberty['memory']>>({ initial: func, note: func })),

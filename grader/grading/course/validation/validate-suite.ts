@@ -116,10 +116,9 @@ function libertyProblems(suite: Suite, tests: readonly Test[]): string[] {
   const problems: string[] = [];
   const kindOf = (id: string) => suite.public.find((test) => test.id === id)?.kind;
   for (const liberty of new Set(tests.flatMap(libertiesOf))) {
-    const { id, convention, triedIn, watchedIn } = liberty;
+    const { id, convention, watchedIn } = liberty;
     const say = (text: string) => problems.push(`the liberty "${id}" ${text}.`);
     if (convention.class !== 'convention') say(`names "${convention.id}", which is not a convention`);
-    if (kindOf(triedIn) !== 'scenario') say(`is tried in "${triedIn}", but no public scenario has that name`);
     if (watchedIn.length === 0) say('needs a test under `watchedIn`');
     for (const test of watchedTestsOf(liberty))
       if (kindOf(test) !== 'scenario' && kindOf(test) !== 'storm')

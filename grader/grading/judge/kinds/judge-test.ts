@@ -250,6 +250,7 @@ function judgeWorldTest(job: TestJob, test: WorldTest, runner: Runner): JudgedTe
   );
   const result = testResultOf(job, ruleVerdict, {
     runs: { tried: tally.tried, failed: tally.failed, ...(tally.skipped > 0 && { skipped: tally.skipped }) },
+    ...(tally.hasOurPeers && { hasOurPeers: true }),
     ...(isFlooded && { isFlooded }),
     intensity: { events: median(tally.events), deliveries: median(tally.deliveries), faults: median(tally.faults) },
     mostMessages: tally.mostMessages,

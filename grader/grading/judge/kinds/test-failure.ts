@@ -47,11 +47,6 @@ export interface TestFailure extends Pick<Failure, 'id' | 'verdict' | 'because' 
   readonly shown?: Shown | undefined;
   /** If it counts as a convention's only because it needs a liberty: how its run really fails, and the explanation. */
   readonly excused?: Pick<Failure, 'id' | 'verdict'> & { readonly diagnosis: string };
-  /**
-   * With `excused`: the share of a storm's runs, from 0 to 1, of each failure that went away but that no liberty's
-   * scenario explains. Forgoing a liberty changes the schedule, so an unrelated bug may go away by chance.
-   */
-  readonly unexplainedShares?: readonly number[];
 }
 
 /** Most serious first. An error, such as an exception or an endless run, hides whatever would have followed it. */

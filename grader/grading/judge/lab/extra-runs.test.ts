@@ -94,15 +94,6 @@ describe('in a made-up lab', () => {
     expect(grade({ b: [seen(tidy, 40), seen(live)] }).searched).toEqual(['a', 'b']);
   });
 
-  test('an excused failure causes them only if it is rare, and its liberty is not known to cause it', () => {
-    const excused = { id: 'safe', verdict: 'violated', diagnosis: '' } as const;
-    const gradeWith = (...unexplainedShares: number[]) =>
-      grade({ b: [{ ...seen(tidy, 40), excused, unexplainedShares }], b2: [seen(safe)] });
-    expect(gradeWith().batches).toEqual([]);
-    expect(gradeWith(0.5).batches).toEqual([]);
-    expect(gradeWith(0.5, 0.02).points).toEqual([20, 18, 40]);
-  });
-
   test('an unfinished part causes none, and a program that had to be stopped gets no more', () => {
     const todo = { ...nodeErrorFailure({ kind: 'todo', text: '' }), length: 1 };
     const stop = { ...limitFailure('stopped', ''), length: 1 };
@@ -191,7 +182,7 @@ describe('in a made-up lab', () => {
   test("only storms count towards a part's runs, and a rare failure that a liberty explains causes none", () => {
     const excused = { id: 'safe', verdict: 'violated', diagnosis: '' } as const;
     expect(searchedAfter('scenario', [seen(live, 10)])).toBe('a');
-    expect(searchedAfter('storm', [{ ...seen(tidy), excused, unexplainedShares: [0.2] }])).toBe('');
+    expect(searchedAfter('storm', [{ ...seen(tidy), excused }])).toBe('');
   });
 
   test('a storm that has flooded, or has not run, gets none', () => {

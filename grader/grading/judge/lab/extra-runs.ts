@@ -138,11 +138,11 @@ function triggersIn(
   const alwaysFloods = (test: Test) => studentFilesOf(test, job).some((file) => floodingFiles.includes(file));
   return seen
     .filter(({ test, failure }) => failure.id !== 'endless' || !alwaysFloods(test))
-    .filter(({ test, failure }) => mayDependOnSeeds(test, failure) || mayHideBug(failure))
+    .filter(({ test, failure }) => mayDependOnSeeds(test, failure))
     .map(({ test, failure }) => ({
       id: failure.id,
       verdict: failure.verdict,
-      isRare: mayHideBug(failure) || common.every((it) => it.failure.severity > failure.severity),
+      isRare: common.every((it) => it.failure.severity > failure.severity),
       files: studentFilesOf(test, job),
     }));
 }
@@ -153,7 +153,7 @@ function failuresIn(test: Test, found: JudgedTest | undefined) {
   const { failures, result } = found;
   const scale = test.kind === 'storm' ? runsOf(test) / result.runs.tried : 1;
   return failures
-    .filter((failure, place) => mayHideBug(failure) || failures.findIndex(({ id }) => id === failure.id) === place)
+    .filter((failure, place) => failures.findIndex(({ id }) => id === failure.id) === place)
     .map((failure) => ({ test, failure, runs: (failure.runs ?? 1) * scale }));
 }
 
@@ -164,10 +164,6 @@ function failuresIn(test: Test, found: JudgedTest | undefined) {
  */
 const mayDependOnSeeds = ({ kind }: Test, { severity, excused }: TestFailure): boolean =>
   (kind === 'storm' && excused === undefined) || severity <= severityOf('liveness');
-
-/** Whether a rare failure was blamed on a liberty that is not known to cause it. */
-const mayHideBug = ({ unexplainedShares = [] }: TestFailure): boolean =>
-  unexplainedShares.some((share) => share < COMMON_SHARE);
 
 /** Only the failures of the extra runs count. They neither establish a rule nor leave one open. */
 function withBatch(before: JudgedTest, extra: JudgedTest): JudgedTest {

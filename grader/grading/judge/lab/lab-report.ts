@@ -25,6 +25,7 @@ import {
 } from './judge-tests.ts';
 import { type Batch, type HarmBatch, harmBatch, isQuick, type LabJob, resultId, wantsPart } from './lab-job.ts';
 import { isUnstarted, judgeLesson } from './next-steps.ts';
+import { withoutNeedlessExcuses } from './reliance.ts';
 import { type JudgedTest, scoreParts, totals } from './score.ts';
 import { withShownRuns } from './shown-runs.ts';
 import { standInsOf, withWaiting } from './stand-ins.ts';
@@ -60,7 +61,7 @@ export function reportOf(job: LabJob, suite: Suite, judged: readonly JudgedTest[
   const harmIn = (part: string) => further(harmBatch(part), () => judgeHarm(job, suite, part, session));
   const finished = withFloodsFinished(own, job, suite, batchOf);
   const { judged: searched, harmSearchRuns } = withExtraRuns(finished, job, suite, { batchOf, harmIn });
-  const byId = withWaiting(searched, job, suite);
+  const byId = withoutNeedlessExcuses(withWaiting(searched, job, suite));
   const counted = testsAndChecks(suite).flatMap(({ id }) => byId.get(id) ?? []);
   // With --test, only the points that depend on that test count.
   const scored = scoreParts(manifest, job.test === undefined ? all : wanted, counted);

@@ -1,12 +1,13 @@
 /**
- * Unsafe means unsafe among a program's own nodes. A program *relies* on its peers to forgo a liberty
- * (`course/liberty.ts`) if both of these hold:
+ * Unsafe means unsafe among a program's own nodes. So a failure is *excused*, and violates only a convention, if it
+ * goes away when our peers forgo the liberties (`course/liberty.ts`) that the program's own nodes never take. Those
+ * nodes are watched in fixed runs, so which liberties these are depends on the program alone.
  *
- * 1. The liberty's scenario has a failure, and none as serious when our peers forgo the liberty.
- * 2. Its own nodes never take it in the runs that the liberty names.
+ * The cheapest questions come first, and most failures are settled by the first:
  *
- * Those runs are fixed, so the answer depends on the program alone. Each test that such a program fails is judged again
- * with peers that forgo the liberty. What fails then counts as usual, and the rest violates the liberty's convention.
+ * 1. Do the failing runs need any liberty at all?
+ * 2. Do they need one that the program's own nodes never take?
+ * 3. Does the whole test still have the failure without those? Whatever it has then counts as usual.
  */
 import {
   forgoing,
@@ -18,9 +19,9 @@ import {
   watchedTestsOf,
 } from '../../course/liberties.ts';
 import type { Liberty } from '../../course/liberty.ts';
-import { worldOf } from '../../course/make-world.ts';
+import { type Run, worldOf } from '../../course/make-world.ts';
 import { isRemark } from '../../course/rules-of.ts';
-import { filesOf, type ModelCheck, type Scenario, type Storm, type Suite, type Test } from '../../course/suite.ts';
+import { filesOf, type ModelCheck, type Scenario, type Storm, type Suite } from '../../course/suite.ts';
 import type { TestJob } from '../kinds/judge-test.ts';
 import { byClarity, ruleFailure, severityOf, type TestFailure } from '../kinds/test-failure.ts';
 import { withDiagnosis } from '../runs/counterexample.ts';
@@ -31,118 +32,125 @@ import type { JudgedTest } from './score.ts';
 /** The program's own nodes are watched in this many runs of a storm. */
 const WATCHED_SEEDS = 40;
 
+/**
+ * Forgoing a liberty changes the schedule, so a rare failure may go away by chance. It has to stay away for as many
+ * runs as would have shown it this often.
+ */
+const EXPECTED_FAILURES = 8;
+
+/** The seeds of those further runs start here. They are the same for everybody, and no other run has them. */
+const FURTHER_SEED = 1_000_000;
+
 type Judge = (job: TestJob) => JudgedTest;
-
-/** What the fixed runs say about a program and a liberty. `copes`: the liberty causes no failure in its scenario. */
-interface Finding {
-  readonly kind: 'copes' | 'may-take-it' | 'relies';
-  /** The ids of the failures that the liberty causes in its scenario. */
-  readonly symptoms: readonly string[];
-}
-
-/** By the liberty's id. */
-const findings = new WeakMap<LabJob, Map<string, Finding>>();
-
-/** The jobs in which one of the further runs was stopped, so that their findings depend on the machine. */
-const stoppedJobs = new WeakSet<LabJob>();
 
 /** `judge` judges one test as it is given. A program that passes causes no further runs. */
 export function judgeWithLiberties(job: TestJob, lab: LabJob, suite: Suite, judge: Judge): JudgedTest {
   const found = judge(job);
-  if (job.choices.some(isForgoing) || !mistakesIn(found).some((it) => mayNeedLiberty(it, job.test))) return found;
-  const known = findings.get(lab) ?? new Map<string, Finding>();
-  findings.set(lab, known);
-  const usesOtherFiles = (id: string) =>
-    filesOf(publicTest(suite, id)).some(
-      (file) => lab.manifest.handIn.includes(file) && !filesOf(job.test).includes(file),
-    );
-  const judgeFurther: Judge = (further) => {
-    const judged = judge(further);
-    if (judged.result.verdict === 'stopped') stoppedJobs.add(lab);
+  const liberties = libertiesOf(job.test);
+  if (liberties.length === 0 || job.choices.some(isForgoing)) return found;
+  let isUncacheable = false;
+  const noted = (judged: JudgedTest) => {
+    isUncacheable ||= isStopped(judged);
     return judged;
   };
-  const judgeRun = (test: Test, seed: number, forgone: readonly Liberty[]) =>
-    judgeFurther({ ...job, test, seeds: [seed], choices: forgone.map(forgoing), share: undefined, budget: undefined });
+  const judgeFurther: Judge = (further) => noted(judge(further));
+  const watch: Watch = (test, seed) => {
+    const files = filesOf(test);
+    isUncacheable ||= files.some((file) => lab.manifest.handIn.includes(file) && !filesOf(job.test).includes(file));
+    return files.some((file) => lab.unusable.has(file)) ? undefined : noted(watchedRun(job, test, seed, lab, judge));
+  };
 
-  const liberties = libertiesOf(job.test).filter(({ triedIn }) => !usesOtherFiles(triedIn));
-  const forgone: Liberty[] = [];
-  for (const liberty of liberties) {
-    const finding = known.get(liberty.id) ?? findingOn(liberty, forgone, lab, suite, judgeRun);
-    known.set(liberty.id, finding);
-    if (finding.kind === 'relies') forgone.push(liberty);
-  }
-  const symptoms = forgone.flatMap(({ id }) => known.get(id)?.symptoms ?? []);
-  let judged = found;
-  if (forgone.length > 0) {
-    // A failure must not seem to go away only because its run was stopped before it.
-    const unlimited = { ...job, budget: undefined };
-    const whole = found.result.isFlooded ? judgeFurther(unlimited) : found;
-    judged = judgeAgain(unlimited, whole, forgone, symptoms, judgeFurther);
-  }
-  const watched = liberties.flatMap((it) => (known.get(it.id)?.kind === 'copes' ? [] : watchedTestsOf(it)));
-  return watched.some(usesOtherFiles) || stoppedJobs.has(lab) ? { ...judged, isUncacheable: true } : judged;
+  const suspects = curedBy(liberties, mistakesIn(found), job, judgeFurther);
+  const forgone = suspects.length === 0 ? [] : liberties.filter((it) => isNeverTaken(it, suite, watch));
+  const cured = forgone.length === 0 ? [] : curedBy(forgone, suspects, job, judgeFurther);
+  const judged = cured.length === 0 ? found : judgeAgain(job, found, cured, forgone, judgeFurther);
+  return isUncacheable ? { ...judged, isUncacheable } : judged;
 }
 
-/** Nothing excuses a failure in a run without our peers. */
-function mayNeedLiberty({ run }: TestFailure, test: Test): boolean {
-  if (test.kind === 'property-test' || libertiesOf(test).length === 0) return false;
-  const nodes = test.kind === 'model-check' ? test.nodes : worldOf(test, run?.seed ?? 1).plan.nodes;
-  return ourPeers(nodes, test.protocol).length > 0;
-}
-
-/** `loadSuite` has checked the ids that liberties name. */
-const publicTest = (suite: Suite, id: string) => suite.public.find((it) => it.id === id) as Scenario | Storm;
+const isStopped = ({ result }: JudgedTest): boolean => result.verdict === 'stopped';
 
 /** A Todo and a flood violate nothing, and being stopped depends on the machine. */
 const mistakesIn = ({ failures }: JudgedTest): TestFailure[] =>
   failures.filter(({ id, verdict }) => verdict !== 'todo' && id !== 'flood' && verdict !== 'stopped');
 
-// ── What a program relies on ────────────────────────────────────────────────────────────────────────────────────────
+const hasFailure = ({ failures }: JudgedTest, id: string): boolean => failures.some((it) => it.id === id);
 
-type JudgeRun = (test: Test, seed: number, forgone: readonly Liberty[]) => JudgedTest;
+const withRun = (job: TestJob, { seed, choices }: Run): TestJob => ({
+  ...job,
+  seeds: [seed],
+  choices,
+  share: undefined,
+});
 
-/** `relied`: the earlier liberties whose finding is `relies`. */
-function findingOn(
-  liberty: Liberty,
-  relied: readonly Liberty[],
-  lab: LabJob,
-  suite: Suite,
-  judgeRun: JudgeRun,
-): Finding {
-  const symptoms = symptomsOf(liberty, relied, publicTest(suite, liberty.triedIn), judgeRun);
-  if (symptoms.length === 0) return { kind: 'copes', symptoms };
-  const isForgoneIn = (test: Scenario | Storm) =>
-    !filesOf(test).some((file) => lab.unusable.has(file)) && isNeverTaken(liberty, test, judgeRun);
-  const relies = watchedTestsOf(liberty).every((id) => isForgoneIn(publicTest(suite, id)));
-  return { kind: relies ? 'relies' : 'may-take-it', symptoms };
+// ── Whether a failing run needs a liberty ───────────────────────────────────────────────────────────────────────────
+
+/** The failures that go away in all of their runs when our peers forgo these liberties. */
+function curedBy(forgone: readonly Liberty[], failures: readonly TestFailure[], job: TestJob, judge: Judge) {
+  // One run often has several failures.
+  const reruns = new Map<string, JudgedTest>();
+  const isCured = ({ id, run, hasOurPeers }: TestFailure) => {
+    if (run === undefined || !hasOurPeers) return false;
+    const { test } = job;
+    if (test.kind === 'model-check') return isTakenOnPath(forgone, { ...withRun(job, run), test }, judge);
+    const key = JSON.stringify(run);
+    const rerun = reruns.get(key) ?? judge(withForgone(withRun(job, run), forgone));
+    reruns.set(key, rerun);
+    return !isStopped(rerun) && !hasFailure(rerun, id);
+  };
+  return [...new Set(failures.map(({ id }) => id))]
+    .map((id) => failures.filter((it) => it.id === id))
+    .filter((alike) => alike.every(isCured))
+    .flat();
 }
 
-function symptomsOf(liberty: Liberty, relied: readonly Liberty[], scenario: Test, judgeRun: JudgeRun): string[] {
-  // These could make the scenario fail either way.
-  const others = libertiesOf(scenario).filter(
-    (it) => it !== liberty && (it.triedIn === scenario.id || relied.includes(it)),
-  );
-  const before = judgeRun(scenario, 1, others);
-  if (mistakesIn(before).length === 0) return [];
-  const after = judgeRun(scenario, 1, [...others, liberty]);
-  const isCause = after.result.verdict !== 'stopped' && worstIn(before) < worstIn(after);
-  return isCause ? mistakesIn(before).map(({ id }) => id) : [];
+/** A model check forgoes a liberty by ending the paths on which our peers take it. */
+function isTakenOnPath(liberties: readonly Liberty[], job: TestJob & { readonly test: ModelCheck }, judge: Judge) {
+  const { nodes, protocol } = job.test;
+  const peers = ourPeers(nodes, protocol);
+  const own = nodes.map(({ id }) => id).filter((id) => !peers.includes(id));
+  const watched = judge({ ...job, test: { ...job.test, properties: liberties.map((it) => neverTaken(it, own)) } });
+  return liberties.some(({ id }) => hasFailure(watched, id));
 }
 
-/** The severity of its most serious mistake, or Infinity. An exception may hide a safety violation, so they tie. */
-const worstIn = (judged: JudgedTest): number =>
-  Math.max(severityOf('safety'), Math.min(...mistakesIn(judged).map(({ severity }) => severity)));
+// ── Whether the program's own nodes take a liberty ──────────────────────────────────────────────────────────────────
+
+/** A run that violates each liberty that the program's own nodes take in it. Undefined if the test cannot run. */
+type Watch = (test: Scenario | Storm, seed: number) => JudgedTest | undefined;
+
+const watchedRuns = new WeakMap<LabJob, Map<string, JudgedTest>>();
+
+/** Each run is simulated once for all tests, and for all the liberties of `job`. */
+function watchedRun(job: TestJob, test: Scenario | Storm, seed: number, lab: LabJob, judge: Judge): JudgedTest {
+  const known = watchedRuns.get(lab) ?? new Map<string, JudgedTest>();
+  watchedRuns.set(lab, known);
+  const liberties = libertiesOf(job.test);
+  const key = [test.id, seed, ...liberties.map(({ id }) => id)].join();
+  let watched = known.get(key);
+  if (watched === undefined) {
+    const peers = ourPeers(worldOf(test, seed).plan.nodes, test.protocol);
+    const properties = liberties.map((it) => neverTaken(it, peers));
+    watched = judge({ ...withRun(job, { seed, choices: [] }), test: { ...test, properties }, budget: undefined });
+    known.set(key, watched);
+  }
+  return watched;
+}
+
+function isNeverTaken(liberty: Liberty, suite: Suite, watch: Watch): boolean {
+  // `loadSuite` has checked the ids that liberties name.
+  const tests = watchedTestsOf(liberty).map((id) => suite.public.find((it) => it.id === id) as Scenario | Storm);
+  return tests.every((test) => isNeverTakenIn(test, liberty, watch));
+}
 
 /** Unfinished nodes take no liberties either, so some run of each test in `watchedIn` must reach its end. */
-function isNeverTaken(liberty: Liberty, test: Scenario | Storm, judgeRun: JudgeRun): boolean {
+function isNeverTakenIn(test: Scenario | Storm, liberty: Liberty, watch: Watch): boolean {
   const seeds = test.kind === 'storm' ? WATCHED_SEEDS : 1;
   let hasEnded = false;
   for (let seed = 1; seed <= seeds; seed++) {
-    const peers = ourPeers(worldOf(test, seed).plan.nodes, test.protocol);
-    const { result, failures } = judgeRun({ ...test, properties: [neverTaken(liberty, peers)] }, seed, []);
-    if (failures.some(({ id }) => id === liberty.id || id === 'stopped')) return false;
-    if (result.why === 'endless') break; // each further run might take seconds too
-    hasEnded ||= result.verdict === 'passed';
+    const watched = watch(test, seed);
+    if (watched === undefined || isStopped(watched) || hasFailure(watched, liberty.id)) return false;
+    if (hasFailure(watched, 'endless')) break; // each further run might take seconds too
+    const isStuck = test.kind === 'scenario' && hasFailure(watched, test.ownRule.id);
+    hasEnded ||= watched.ruleVerdicts.get(liberty.id)?.verdict === 'passed' && !isStuck;
   }
   return hasEnded || !liberty.watchedIn.includes(test.id);
 }
@@ -168,37 +176,50 @@ export function withLibertiesPruned(test: ModelCheck, forgone: readonly Liberty[
   };
 }
 
-const hasFailure = ({ failures }: JudgedTest, id: string): boolean => failures.some((it) => it.id === id);
+/** The severity of the most serious of these, or Infinity. An exception may hide a safety violation, so they tie. */
+const worstOf = (failures: readonly TestFailure[]): number =>
+  Math.max(severityOf('safety'), Math.min(...failures.map(({ severity }) => severity)));
 
-/** `found`: the result with peers that take every liberty. `symptoms`: those of the forgone liberties. */
+/** `found`: the result with peers that take every liberty. `cured`: those of its failures whose runs need one. */
 function judgeAgain(
   job: TestJob,
   found: JudgedTest,
+  cured: readonly TestFailure[],
   forgone: readonly Liberty[],
-  symptoms: readonly string[],
   judge: Judge,
 ): JudgedTest {
-  const again = leavingUnreached(judge(withForgone(job, forgone)));
-  const allGone = mistakesIn(found).filter(({ id }) => !hasFailure(again, id));
-  const [gone] = allGone.toSorted(byClarity);
-  if (gone === undefined || again.result.verdict === 'stopped') return again;
-  // A test that stops early may not have come to that run again.
-  const once = { ...job, seeds: [gone.run?.seed ?? 1] };
-  const cures = (some: readonly Liberty[]) => !hasFailure(judge(withForgone(once, some)), gone.id);
-  const liberty = forgone.find((_, place) => cures(forgone.slice(0, place + 1)));
-  if (liberty === undefined) return again;
+  // A failure must not seem to go away only because its run was stopped before it.
+  const without = withForgone({ ...job, budget: undefined }, forgone);
+  let again = leavingUnreached(judge(without));
+  const gone = cured.filter(({ id }) => !hasFailure(again, id));
+  const [clearest] = gone.toSorted(byClarity);
+  if (clearest === undefined || isStopped(again)) return again;
 
-  // A known symptom has consequences under other ids, so it explains whatever is no more serious.
-  const known = allGone.filter(({ id }) => symptoms.includes(id));
-  const unexplainedShares = allGone
-    .filter(({ severity }) => known.every((it) => it.severity > severity))
-    .map(({ runs = 1 }) => runs / found.result.runs.tried);
-  const failure = { ...excused(gone, liberty), ...(job.test.kind === 'storm' && { unexplainedShares }) };
+  const failingRuns = Math.max(...gone.map(({ runs = 1 }) => runs));
+  if (job.seeds.length > 1 && failingRuns < EXPECTED_FAILURES) {
+    const hasOtherCause = () => isStopped(again) || worstOf(mistakesIn(again)) <= worstOf(gone);
+    if (!hasOtherCause()) {
+      const { tried } = found.result.runs;
+      const length = Math.ceil((tried * EXPECTED_FAILURES) / failingRuns) - tried;
+      const seeds = [...job.seeds.slice(0, tried), ...Array.from({ length }, (_, place) => FURTHER_SEED + place)];
+      again = leavingUnreached(judge({ ...without, seeds, share: undefined }));
+    }
+    // What went away may be just a rare symptom of the bug that remains.
+    if (hasOtherCause()) return again;
+  }
+
+  const cures = (_: Liberty, place: number) => curedBy(forgone.slice(0, place + 1), [clearest], job, judge).length > 0;
+  const liberty = forgone.find(cures);
+  return liberty === undefined ? again : withViolation(excused(clearest, liberty), again, found, job);
+}
+
+/** Adds the violation of a convention to `again`. */
+function withViolation(failure: TestFailure, again: JudgedTest, found: JudgedTest, job: TestJob): JudgedTest {
   const ruleVerdicts = new Map(again.ruleVerdicts);
   if (isRemark(failure.id, job.manifest))
     return { ...again, ruleVerdicts: ruleVerdicts.set(failure.id, remark(failure.because)) };
   const ruleVerdict = violated(failure.because);
-  const failingSeed = job.test.kind === 'model-check' ? null : (gone.run?.seed ?? null);
+  const failingSeed = job.test.kind === 'model-check' ? null : (failure.run?.seed ?? null);
   return {
     ruleVerdicts: ruleVerdicts.set(failure.id, ruleVerdict),
     failures: [...again.failures, failure],
@@ -226,4 +247,23 @@ function excused({ id, verdict, length, run, shown }: TestFailure, { does, conve
     excused: { id, verdict, diagnosis },
     ...(shown && { shown: { ...shown, counterexample: withDiagnosis(shown.counterexample, diagnosis) } }),
   };
+}
+
+/**
+ * A test may use a liberty merely to expose a bug that does not need it. One bug is paid for once, so an excused
+ * failure costs nothing if another test of its part has the same failure anyway. `judged`: by test id.
+ */
+export function withoutNeedlessExcuses(judged: ReadonlyMap<string, JudgedTest>): Map<string, JudgedTest> {
+  const settled = new Map(judged);
+  for (const [id, test] of judged) {
+    const others = [...judged.values()].filter(({ result }) => result.part === test.result.part);
+    const needless = test.failures.filter(({ excused }) => excused && others.some((it) => hasFailure(it, excused.id)));
+    if (needless.length === 0) continue;
+    const failures = test.failures.filter((it) => !needless.includes(it));
+    const ruleVerdicts = new Map(test.ruleVerdicts);
+    for (const { id: convention } of needless)
+      if (!failures.some((it) => it.id === convention)) ruleVerdicts.set(convention, otherRuleViolated());
+    settled.set(id, { ...test, failures, ruleVerdicts });
+  }
+  return settled;
 }

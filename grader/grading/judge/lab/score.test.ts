@@ -56,10 +56,11 @@ function score(findings: Findings, changes: object = {}, tests = suite, kinds: {
   const judged = tests.map((it) => {
     const ids = 'properties' in it ? it.properties.map(({ id }) => id) : [];
     const ruleVerdicts = new Map(ids.map((id) => [id, findings[it.id]?.[id] ?? passed]));
-    const result = { id: it.id, part: it.part, ...worstOf(ruleVerdicts.values()) };
+    const hasOurPeers = it.id.startsWith('played');
+    const result = { id: it.id, part: it.part, kind: it.kind, hasOurPeers, ...worstOf(ruleVerdicts.values()) };
     const failures = [...ruleVerdicts].flatMap(([id, { verdict, why }]) => {
       if (why === 'endless') return [limitFailure('endless', '')];
-      return verdict === 'violated' ? [{ ...ruleFailure(ruleOf(id) as Rule, ''), ...kinds[id] }] : [];
+      return verdict === 'violated' ? [{ ...ruleFailure(ruleOf(id) as Rule, ''), hasOurPeers, ...kinds[id] }] : [];
     });
     return { result, ruleVerdicts, failures } as unknown as JudgedTest;
   });
@@ -83,6 +84,50 @@ test('a correct program gets every point', () => {
 test('a liveness rule or a convention costs only its own points', () => {
   expect(pointsFor({ a1: { elect: wrong } })).toEqual([10, 40, 30, 15]);
   expect(pointsFor({ a1: { status: wrong } })).toEqual([26, 40, 30, 15]);
+});
+
+describe('getting stuck only with our peers', () => {
+  const tests = [...suite, storm('played-a', 'A', ...ofA), storm('played-b', 'B', 'progress', ...ofA)];
+  const stuck = { 'played-a': { elect: wrong } };
+  const pointsWith = (findings: Findings, changes = {}) => pointsFor(findings, changes, tests);
+
+  test('costs at most 10 points in the lab, together with the conventions', () => {
+    const [a] = score(stuck, {}, tests);
+    expect(a).toMatchObject({ points: 20, refund: 10 });
+    expect(a?.properties.filter((it) => it.isOnlyWithOurPeers).map(({ id }) => id)).toEqual(['elect']);
+    expect(pointsWith({ ...stuck, a1: { status: wrong } })).toEqual([20, 40, 30, 15]);
+    expect(pointsWith({ a1: { status: wrong }, 'played-b': { progress: wrong } })).toEqual([26, 34, 30, 15]);
+    expect(pointsWith({ ...stuck, b: { status: wrong } })).toEqual([20, 40, 30, 15]);
+    expect(pointsWith({ 'played-b': { elect: wrong } })).toEqual([30, 30, 30, 15]);
+  });
+
+  test('costs what the rule is worth if that is less, and so does a convention that is worth more', () => {
+    const labWith = (points: object) => ({ parts: [{ id: 'A', points: { vote: 6, ...points } }] });
+    expect(pointsWith(stuck, labWith({ elect: 4, status: 20 }))).toEqual([26]);
+    expect(pointsWith({ ...stuck, a1: { status: wrong } }, labWith({ elect: 4, status: 20 }))).toEqual([10]);
+  });
+
+  test("counts in full unless the part's tests show that the program is live among its own nodes", () => {
+    const unreached = notEstablished('never-happened', '');
+    expect(pointsWith({ ...stuck, a2: { elect: wrong } })[0]).toBe(10);
+    expect(pointsWith({ ...stuck, a1: { elect: unreached }, a2: { elect: unreached } })[0]).toBe(10);
+    expect(pointsFor(stuck, {}, tests.slice(-2))[0]).toBe(10);
+  });
+
+  test('is not giving up, if a storm sees the duty done among its own nodes', () => {
+    const duties = [{ does: 'elects a leader', rule: 'elect', scenarios: ['played-a'] }];
+    const lab = { parts: [{ ...parts[0], duties }] };
+    expect(score(stuck, lab, tests)[0]?.cap).toBeNull();
+    expect(score({ ...stuck, a1: { elect: wrong } }, lab, tests)[0]?.cap?.cause).toBe('gives-up');
+    const alsoAlone = { parts: [{ ...parts[0], duties: [{ ...duties[0], scenarios: ['played-a', 'a1'] }] }] };
+    const unreached = { a1: { elect: notEstablished('never-happened', '') } };
+    expect(score({ ...stuck, ...unreached }, alsoAlone, tests)[0]?.cap?.cause).toBe('gives-up');
+  });
+
+  test('does not extend to safety, and leaves the rule at stake among its own nodes', () => {
+    expect(pointsWith({ 'played-a': { vote: wrong } })).toEqual([15, 20, 30, 8]);
+    expect(isAtStake(score(stuck, {}, tests), 'A', { id: 'elect', class: 'liveness' })).toBe(true);
+  });
 });
 
 describe('giving up', () => {

@@ -9,6 +9,7 @@
  *    the same code (`chargedForEndless`).
  * 4. A part that gives up on a duty is capped like an unsafe one, and then loses the points of the duty's rule. Doing
  *    nothing is the easiest way to be safe, so it has to earn less than an attempt with a rare bug.
+ * 5. Liveness rules that fail only with our peers share the limit on costs and conventions (`own-nodes.ts`).
  */
 import type { Duty, Manifest } from '../../course/manifest.ts';
 import { basesOf, establishes, partOf, rulesOf } from '../../course/rules-of.ts';
@@ -17,6 +18,7 @@ import { severityOf, showsHarmOf, type TestFailure } from '../kinds/test-failure
 import type { GradeReport, PartResult, PropertyResult, TestResult } from '../report.ts';
 import { isCutOff, notRun, onOneRule, type RuleVerdict } from '../verdict.ts';
 import type { Batch } from './lab-job.ts';
+import { establishedAmongOwnNodes, refundOf } from './own-nodes.ts';
 
 /**
  * The result of one test, and its verdict on each rule that it judges, by id. It contains only data, because it is sent
@@ -71,21 +73,36 @@ function scoredParts(grading: Grading): PartResult[] {
   for (const part of manifest.parts) {
     const { id, title, bonus = false } = part;
     const buildsOn = basesOf(id, manifest);
-    const properties = Object.entries(part.points).flatMap(([rule, of]) => scoreRule(grading, part, rule, of) ?? []);
+    const rules = Object.entries(part.points).flatMap(([rule, of]) => scoreRule(grading, part, rule, of) ?? []);
+    const properties = markedIfOnlyWithOurPeers(grading, part, rules);
     const of = sumOf(properties, 'of');
-    const violations = earlierViolations(grading, part);
+    const violations = markedIfOnlyWithOurPeers(grading, part, earlierViolations(grading, part));
     // Each rule is paid for once.
     const paid = paidIn(parts);
     const charges = violations.filter((rule) => !paid.some((it) => it.id === rule.id));
     const bases = parts.filter((it) => buildsOn.includes(it.id));
     const cap = capOf(grading, part, of, [...properties, ...violations], bases);
-    const points = pointsOf({ properties, charges, cap });
+    const refund = refundOf([...parts, { properties, charges }]);
+    const points = pointsOf({ properties, charges, refund, cap });
     const uncappedSteps = uncappedStepsOf(grading, id, [...properties, ...violations]);
-    const scored = { id, title, bonus, buildsOn, points, of, properties, charges, cap };
+    const scored = { id, title, bonus, buildsOn, points, of, properties, charges, ...(refund > 0 && { refund }), cap };
     if (properties.length + charges.length > 0)
       parts.push(uncappedSteps.length === 0 ? scored : { ...scored, uncappedSteps });
   }
   return parts;
+}
+
+const establishedIn = ({ tests, judged }: Grading, { id }: Part): string[] =>
+  establishedAmongOwnNodes(
+    tests.filter(({ part }) => part === id).map((test) => judged.find(({ result }) => result.id === test.id)),
+  );
+
+/** Marks the violated liveness rules, if the part's tests show that the program is live among its own nodes. */
+function markedIfOnlyWithOurPeers(grading: Grading, part: Part, rules: PropertyResult[]): PropertyResult[] {
+  const isStuck = (rule: PropertyResult) => rule.class === 'liveness' && isViolated(rule);
+  const isLive = () => establishedIn(grading, part).some((id) => grading.rules.get(id)?.class === 'liveness');
+  if (!rules.some(isStuck) || !isLive()) return rules;
+  return rules.map((rule) => (isStuck(rule) ? { ...rule, isOnlyWithOurPeers: true } : rule));
 }
 
 const isViolated = ({ verdict, of }: PropertyResult): boolean => verdict === 'violated' && of > 0;
@@ -102,11 +119,11 @@ const sumOf = <K extends string>(list: readonly { readonly [key in K]: number }[
 
 /** `assumed`: rules that count as passed. Default: none. */
 export function pointsOf(
-  { properties, charges, cap }: Pick<PartResult, 'properties' | 'charges' | 'cap'>,
+  { properties, charges, refund = 0, cap }: Pick<PartResult, 'properties' | 'charges' | 'refund' | 'cap'>,
   assumed: (rule: PropertyResult) => boolean = () => false,
 ): number {
   const earned = properties.reduce((sum, rule) => sum + (assumed(rule) ? rule.of : rule.points), 0);
-  return Math.max(0, Math.min(earned - sumOf(charges, 'of'), cap?.points ?? earned));
+  return Math.max(0, Math.min(earned - sumOf(charges, 'of') + refund, cap?.points ?? Infinity));
 }
 
 /** Whether a violation of the rule, in a test of this part, could still cost points: alone, or together with others. */
@@ -120,6 +137,7 @@ export function isAtStake(parts: readonly PartResult[], partId: string, rule: Pi
   const scored = own ?? earlier.flatMap(({ properties }) => properties).find(isRule);
   if (scored === undefined || scored.of === 0) return false;
   if (rule.class === 'safety' && !isInherited(part.cap)) return true;
+  if (rule.class === 'liveness' && part.refund !== undefined) return true;
   return own === undefined ? !paidIn([...earlier, part]).some(isRule) : own.points > 0;
 }
 
@@ -155,8 +173,14 @@ function abandonedDuty(grading: Grading, part: Part): Duty | undefined {
   return (part.duties ?? [])
     .filter((duty) => worthOf(duty, part) > 0)
     .sort((a, b) => worthOf(b, part) - worthOf(a, part))
-    .find(({ rule, scenarios }) => scenarios.every((test) => fails(verdictIn(grading, test, rule))));
+    .filter(({ rule, scenarios }) => scenarios.every((test) => fails(verdictIn(grading, test, rule))))
+    .find((duty) => !isDoneAmongOwnNodes(grading, part, duty));
 }
+
+/** Whether all scenarios of the duty have our peers, and a storm without them establishes its rule. */
+const isDoneAmongOwnNodes = (grading: Grading, part: Part, { rule, scenarios }: Duty): boolean =>
+  scenarios.every((id) => grading.judged.some(({ result }) => result.id === id && result.hasOurPeers)) &&
+  establishedIn(grading, part).includes(rule);
 
 /** A Todo is not among these, because it already costs every rule of its test. */
 const isNotDone = ({ verdict, why }: RuleVerdict): boolean =>

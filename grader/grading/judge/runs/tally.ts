@@ -48,6 +48,8 @@ export class Tally {
   readonly deliveries: number[] = [];
   readonly faults: number[] = [];
   mostMessages = 0;
+  /** In any run. */
+  hasOurPeers = false;
   nodeError: NodeError | undefined;
   /** Set by a run that was cut off. Like one with an exception, it establishes nothing, but the others still count. */
   endless: RuleVerdict | undefined;
@@ -76,6 +78,7 @@ export class Tally {
     this.deliveries.push(summary.deliveries);
     this.faults.push(summary.faults);
     this.mostMessages = Math.max(this.mostMessages, summary.messages);
+    this.hasOurPeers ||= summary.hasOurPeers;
     for (const property of summary.held) this.held.add(property);
     this.noteViolations(summary.violations);
     if (summary.undecided.size > 0) this.skipped++;

@@ -13,7 +13,6 @@ export const refusesVotes = (setting: LibertySetting): Liberty =>
     ...setting,
     id: 'refuses-votes',
     does: 'refuses a vote with a reply instead of staying silent',
-    triedIn: 'both-refuse',
     instead: ({ message }) => (message.type === 'voteReply' && !message.granted ? [] : undefined),
   });
 

@@ -8,7 +8,7 @@ const { ask, crash, delivered, heal, hold, isolate, may, reboot, release, sends,
 const { whereMessage } = typed<raft.RaftTypes>();
 
 const first = scriptedLeader('p1', 1, [1, 1, 1, 1]);
-const second = scriptedLeader('p2', 2, [1, 1, 2]);
+const second = scriptedLeader('p2', 2, [1, 1, 2, 2]);
 const command = put('ann', 1, 'a');
 
 /**
@@ -136,6 +136,7 @@ export const appendTests: readonly Test[] = [
       second.sendsEntries(0, 3),
       first.sendsEntries(2, 4),
       second.sendsEntries(3, 3, 3),
+      second.sendsEntries(3, 4, 3), // an empty request may be a liberty
     ],
   }),
 
@@ -162,6 +163,7 @@ export const appendTests: readonly Test[] = [
     script: [
       first.sendsEntries(0, 4),
       raft.stands(2),
+      second.sendsEntries(3, 4), // an empty request may be a liberty
       second.sendsEntries(3, 3),
       second.sendsEntries(1, 1, 3),
       second.sendsEntries(1, 3, 3),
@@ -170,11 +172,13 @@ export const appendTests: readonly Test[] = [
 
   partA.scenario({
     id: 'only-refusals',
-    title: 'for two election timeouts a follower must refuse every request, and for two more each carries an entry',
+    title: 'for four election timeouts a follower must refuse every request, and for two more it can accept each',
     ownRule: raft.leaderAnswered,
     world: raft.reliable(servers([{}], 2)),
     script: raft.keepsFollower(
-      [5, 5, 5, 5, 0, 1, 2, 3].map((prev) => raft.messagesOf(1, Array(5).fill(1)).append(prev, Math.min(5, prev + 1))),
+      [5, 5, 5, 5, 4, 4, 4, 4, 0, 1, 2, 3].map((prev) =>
+        raft.messagesOf(1, Array(5).fill(1)).append(prev, Math.min(5, prev + 1)),
+      ),
     ),
   }),
 

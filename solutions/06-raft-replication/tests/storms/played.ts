@@ -1,5 +1,5 @@
 /** Lab 06, all parts: storms in which the test plays all the peers of s1. */
-import { type Draw, type Mixture, type Test, within } from '#course';
+import { type Draw, type Mixture, pinned, type Test, within } from '#course';
 import * as raft from '#lab/06-raft-replication';
 
 const features = ['small batches', 'large counters'];
@@ -13,6 +13,20 @@ const peers = (draw: Draw, has: Mixture, played: Pick<raft.Played, 'leads'> & Pa
     hasSmallBatches: has('small batches'),
     ...played,
   });
+
+const installStorm = raft.partD.storm({
+  id: 'install-storm',
+  title: 'a server exchanges entries and snapshots with simulated peers, and crashes between any two effects',
+  properties: raft.stormRules.peersD,
+  seeds: 100,
+  features: [...features, 'reads', 'snapshots'],
+  world(draw, has) {
+    const options = {
+      compactAfter: draw.pick([1, 2, 3, within(draw, raft.promises.compactAfter, 'rarely')], 'compact'),
+    };
+    return peers(draw, has, { leads: draw.pick([0.03, 0.9], 'leads'), replies: true, options });
+  },
+});
 
 export const playedTests: readonly Test[] = [
   raft.partA.storm({
@@ -43,17 +57,6 @@ export const playedTests: readonly Test[] = [
     world: (draw, has) => peers(draw, has, { leads: 0.9, replies: true }),
   }),
 
-  raft.partD.storm({
-    id: 'install-storm',
-    title: 'a server exchanges entries and snapshots with simulated peers, and crashes between any two effects',
-    properties: raft.stormRules.peersD,
-    seeds: 100,
-    features: [...features, 'reads', 'snapshots'],
-    world(draw, has) {
-      const options = {
-        compactAfter: draw.pick([1, 2, 3, within(draw, raft.promises.compactAfter, 'rarely')], 'compact'),
-      };
-      return peers(draw, has, { leads: draw.pick([0.03, 0.9], 'leads'), replies: true, options });
-    },
-  }),
+  installStorm,
+  pinned(installStorm, 123), // refuses-before-its-snapshot: our leader backs up into the snapshot, and stays there
 ];
