@@ -2,7 +2,9 @@
  * `lockstep replay <file>`: judges the recorded answers of a run again, without the program that gave them. With --live
  * the current program runs on the same schedule, which shows whether the bug is fixed.
  */
+
 import { basename, resolve } from 'node:path';
+import { isWalk } from '../../engine/simulator/walk-moves.ts';
 import { describeInFull, describeUntimedInFull } from '../../engine/trace/describe.ts';
 import { harmlessJson } from '../../engine/trace/text.ts';
 import type { Transcript } from '../../engine/trace/transcript.ts';
@@ -152,19 +154,21 @@ function showRecorded(
           : 'On replay, this run violates no rule. That is a bug in Lockstep: please report it and attach the file.',
       );
       return exit.notEstablished;
-    case 'mismatch':
+    case 'mismatch': {
       if (isPlayed(transcript)) {
         say(
           `The playground has changed since this run was saved. To repeat it: npx lockstep play ${quoted(args.file)}`,
         );
         return exit.notEstablished;
       }
+      const seeded = `--test ${transcript.test} --seed ${transcript.seed}`;
       say(
         'The recording does not match the world of this ' +
           `test${outcome.stale ? ', which has changed since it was made' : ''}. Record the run again: ` +
-          `npx lockstep grade ${shortLab(transcript.lab)} --test ${transcript.test} --seed ${transcript.seed}`,
+          `npx lockstep grade ${shortLab(transcript.lab)} ${isWalk(transcript.choices) ? '--full' : seeded}`,
       );
       return exit.notEstablished;
+    }
     case 'unknown-lab':
     case 'unknown-test':
       throw new UsageError(
@@ -177,7 +181,8 @@ function showRecorded(
 }
 
 function heading({ lab, test, seed, choices, program }: Transcript, { ink, dot }: ReturnType<typeof styleOf>): string {
-  const run = isPath(choices) ? plural(choices.length, 'step') : `seed ${seed}`;
+  const random = isWalk(choices) ? 'found by the search for harm' : `seed ${seed}`;
+  const run = isPath(choices) ? plural(choices.length, 'step') : random;
   return ink.bold(`Lab ${shortLab(lab)} ${dot} ${test} ${dot} ${run} ${dot} ${programName(program)}`);
 }
 
@@ -269,6 +274,9 @@ function showLive(
     return code;
   }
   const grade = `npx lockstep grade ${shortLab(transcript.lab)}${programFlags(transcript.program)}`;
-  terminal.out(`That is only one schedule. To run them all:\n  ${grade} --test ${transcript.test}\n`);
+  const all = isWalk(transcript.choices)
+    ? `search again:\n  ${grade} --full`
+    : `run them all:\n  ${grade} --test ${transcript.test}`;
+  terminal.out(`That is only one schedule. To ${all}\n`);
   return code;
 }

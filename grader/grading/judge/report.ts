@@ -46,6 +46,8 @@ export const Failure = Type.Object(
     where: nullable(Where),
     /** With `test`, it reproduces the failure. Absent if no single seed does, as in a model check. */
     seed: Type.Optional(Type.Integer()),
+    /** The search for harm found it, so `test` alone does not: its run is a walk in that test's world. */
+    isWalk: Type.Optional(Type.Boolean()),
     /** The command that shows it. Only in JSON. */
     command: Type.Optional(Type.String()),
     /** null unless this failure is shown (`Asked.show`, `Asked.showsMore`). Shrinking takes longer than judging. */

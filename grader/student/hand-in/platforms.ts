@@ -8,7 +8,7 @@ import type { GradeReport, PartResult, PropertyResult } from '../../grading/judg
 import { consequenceLines } from '../../views/reports/consequence.ts';
 import { entryLines } from '../../views/reports/counterexample.ts';
 import { capSentences, chargeSentence, isListed, scoreSentences } from '../../views/reports/deductions.ts';
-import { harmEntries, isShownAsHarm } from '../../views/reports/harm.ts';
+import { harmEntries, isShownAsHarm, sharesHarmRun } from '../../views/reports/harm.ts';
 import { renderProblems } from '../../views/reports/problems.ts';
 import { plainPage, sanitised, styleOf, verdictWords } from '../../views/reports/style.ts';
 import { renderCounterexample, renderFailure, scoreWords } from '../../views/reports/text.ts';
@@ -65,9 +65,12 @@ function counterexampleText({ failures }: GradeReport, rule: PropertyResult): st
   const step = failures.find((it) => it.counterexample !== null && isShownAsHarm(failure, it));
   if (step !== undefined) return `The run is shown as the consequence of ${step.id}.`;
   if (failure.counterexample === null) return '';
+  const sharing = failures.slice(0, failures.indexOf(failure)).find((it) => sharesHarmRun(it, failure));
   const harm = [
     ...entryLines(sanitised(harmEntries(failure), true), styleOf(plainPage)),
-    ...consequenceLines(failure, { ...plainPage, saved: false }),
+    ...(sharing === undefined
+      ? consequenceLines(failure, { ...plainPage, saved: false })
+      : ['', `The consequence is the run that is shown for ${sharing.id}.`]),
   ];
   return renderCounterexample(failure.counterexample) + harm.map((line) => `${line.trimEnd()}\n`).join('');
 }

@@ -49,8 +49,12 @@ export function repeatCommand(report: GradeReport, more: string): string {
   return gradeCommand(report, [...flags.map(([name, value]) => `--${name} ${value}`), more].join(' '));
 }
 
-/** Shows a failure by running only its test and its seed. It needs no course key, even after an official run. */
-export function failureCommand(report: GradeReport, { id, test, seed }: Failure): string {
+/**
+ * Shows a failure by running only its test and its seed, or for a walk the search that found it. It needs no course
+ * key, even after an official run.
+ */
+export function failureCommand(report: GradeReport, { id, test, seed, isWalk }: Failure): string {
+  if (isWalk) return showCommand(report, id);
   return gradeCommand(report, `--test ${test}${seed === undefined ? '' : ` --seed ${seed}`} --show ${id}`);
 }
 

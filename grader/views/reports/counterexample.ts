@@ -19,7 +19,7 @@ import { type DiagramItem, onlyEvents } from '../diagram/excerpt.ts';
 import { type DrawnRun, drawnEvents, type KeyEvents, keyEvents, predecessors } from '../diagram/key-events.ts';
 import { waitEvents } from '../diagram/wait-events.ts';
 import { pictureLines } from '../picture/lines.ts';
-import { gradeCommand } from './commands.ts';
+import { gradeCommand, replayCommand, type Saving, showCommand } from './commands.ts';
 import { type Entry, editMarkWords, entry, type LinesEntry, placeText } from './entries.ts';
 import { unprintedWords, unreadWords } from './executed.ts';
 import { type FailureLines, failureLines } from './failure-lines.ts';
@@ -365,6 +365,7 @@ export function runWords(test: FailedTest): string {
       `${plural(counterexample.events.length, 'event')}`
     );
   const events = eventWords(counterexample);
+  if (counterexample.isWalk) return `a schedule that the search for harm found, ${events}`;
   if (test.kind === 'model-check') return `a shortest failing schedule, ${events}`;
   if (test.pinnedFrom !== undefined)
     return `a random schedule from the test ${test.pinnedFrom}, the same in every grading; ${events}`;
@@ -376,6 +377,7 @@ export function runWords(test: FailedTest): string {
 
 /** A title describes the whole test, of which a counterexample may be only a part. */
 export function titleWords({ id, title, kind, counterexample }: FailedTest): string {
+  if (counterexample.isWalk) return `the search for harm, with the nodes of ${id} and a schedule of its own`;
   const mayBePartial = kind === 'storm' || kind === 'scenario' || isShrunk(counterexample);
   return `${id}: ${title}${mayBePartial ? ' (this run may show only part of it)' : ''}`;
 }
@@ -401,8 +403,13 @@ export function factLines({ facts, events, isUntimed }: Counterexample, style: S
   return lines.length === 0 ? [] : [...lines, ''];
 }
 
-export function rerunCommand(report: GradeReport, test: FailedTest): string {
-  const { seed } = test.counterexample;
+export function rerunCommand(report: GradeReport, test: FailedTest, saving: Saving): string {
+  const { seed, isWalk } = test.counterexample;
+  if (isWalk) {
+    // No seed leads to a walk. Only its file has the schedule.
+    const replay = replayCommand(test.counterexample, saving);
+    return replay === undefined ? showCommand(report, test.failure) : `${replay} --live`;
+  }
   const seeded = (test.kind === 'storm' || test.kind === 'statistical-test') && seed !== null;
   // The same run may have a more important failure, and a named test stops at a flood only on request.
   const showFlag = test.failure === report.failures[0]?.id && test.failure !== 'flood' ? '' : ` --show ${test.failure}`;

@@ -4,6 +4,7 @@ import { reportWithHarm, withCap } from '#dev/sample-harm';
 import { sampleReport } from '#dev/sample-reports';
 import type { Counterexample, Failure, GradeReport } from '../../grading/judge/report.ts';
 import { keyEvents } from '../diagram/key-events.ts';
+import { failureCommand } from './commands.ts';
 import { plainPage } from './style.ts';
 import { renderCounterexample, renderText } from './text.ts';
 
@@ -30,7 +31,7 @@ describe('a step with harm', () => {
 
   test('names the guarantee even without its run', () => {
     const text = wordsOf({ ...report, failures: [{ ...step, harm: { ...harm, counterexample: null } }] });
-    expect(text).toContain('In a run of grants-storm, your own nodes go on to violate the guarantee one-holder');
+    expect(text).toContain('In one run, your own nodes go on to violate the guarantee one-holder');
     expect(text).not.toContain('Consequence');
   });
 
@@ -87,4 +88,21 @@ describe('a cap for safety', () => {
     expect(wordsOf({ ...quick, parts })).toMatch(/grant-order costs only the points.*then there is a cap/);
     expect(wordsOf({ ...full, parts })).not.toMatch(/then there is a cap|appeal/);
   });
+});
+
+test('no command or sentence claims that a test and a seed lead to a walk', () => {
+  const sample = sampleReport(halfWay);
+  const [first] = sample.failures as [Failure];
+  const walk = {
+    ...first,
+    isWalk: true,
+    counterexample: { ...(first.counterexample as Counterexample), isWalk: true },
+  };
+  const report: GradeReport = { ...sample, seeds: { ...sample.seeds, kind: 'official' }, failures: [walk] };
+  const textOf = (saved: boolean) => renderText(report, { ...plainPage, verbose: true, saved }).split('Rerun');
+  const [before, after] = textOf(true);
+  expect(before).not.toMatch(/seed 17|runs failed/);
+  expect(after).toMatch(/^ +npx lockstep replay \S+ --live\n/);
+  expect(textOf(false)[1]).toMatch(/^ +npx lockstep grade 01 --show one-holder --full\n/);
+  expect(failureCommand(report, walk)).toBe('npx lockstep grade 01 --show one-holder --full');
 });

@@ -4,7 +4,7 @@ import type { Counterexample, Failure, GradeReport, PartResult } from '../../gra
 import { type Entry, entry } from './entries.ts';
 import { plural } from './style.ts';
 
-export const isSameRun = (a: Counterexample, b: Counterexample): boolean =>
+const isSameRun = (a: Counterexample, b: Counterexample): boolean =>
   JSON.stringify(a.events) === JSON.stringify(b.events);
 
 /** The run that shows the harm of this step, unless that is the step's own counterexample. */
@@ -19,6 +19,13 @@ export function isShownAsHarm({ id, test, counterexample }: Failure, step: Failu
   const run = harmRunOf(step);
   if (run === undefined || id === step.id || id !== harm?.id || test !== harm.test) return false;
   return !counterexample?.events.length || isSameRun(counterexample, run);
+}
+
+/** Whether one run shows the harm of both steps. */
+export function sharesHarmRun(step: Failure, other: Failure): boolean {
+  const run = harmRunOf(step);
+  const otherRun = harmRunOf(other);
+  return run !== undefined && otherRun !== undefined && isSameRun(run, otherRun);
 }
 
 /** The runs that a report's commands replay. */
@@ -36,7 +43,7 @@ export function harmEntries(failure: Failure): Entry[] {
   if (harmRunOf(failure) !== undefined)
     return entry.sentence('Harm', `Your own nodes can go on to violate ${guarantee}. See the consequence below.`);
   const isOwn = own && harm.counterexample?.events.length;
-  const where = isOwn ? 'This run also violates' : `In a run of ${harm.test}, your own nodes go on to violate`;
+  const where = isOwn ? 'This run also violates' : 'In one run, your own nodes go on to violate';
   return entry.sentence('Harm', `${where} ${guarantee}: ${harm.because}`);
 }
 

@@ -153,7 +153,7 @@ function replayLines(report: GradeReport, { failure }: FailureTopic, options: Re
   const replay = replayCommand(test.counterexample, options);
   return [
     ...(replay === undefined ? [] : commandLines('Replay', replay, style)),
-    ...commandLines('Rerun', rerunCommand(report, test), style),
+    ...commandLines('Rerun', rerunCommand(report, test, options), style),
   ];
 }
 

@@ -10,7 +10,7 @@ import { remarkEntries, WARNINGS } from '../../views/reports/diagnostics.ts';
 import type { ShownLine } from '../../views/reports/entries.ts';
 import type { Run } from '../../views/reports/event-filter.ts';
 import { DEMONSTRATIONS, NOT_SHOWN } from '../../views/reports/experiments.ts';
-import { CONSEQUENCE, harmRunOf, isShownAsHarm } from '../../views/reports/harm.ts';
+import { CONSEQUENCE, harmRunOf, isShownAsHarm, sharesHarmRun } from '../../views/reports/harm.ts';
 import { type TopicSummary, topicSummary } from '../../views/reports/headline.ts';
 import { runOfTopic } from '../../views/reports/opened-run.ts';
 import { passedTestOf } from '../../views/reports/passed-run.ts';
@@ -406,11 +406,12 @@ function consequenceItems(shown: ShownReport, step: Failure): Item[] {
   ];
 }
 
-/** Whether it is a guarantee that an earlier item shows as the consequence of a step. */
+/** Whether an earlier item shows its run already, as the consequence of a step. */
 function isRepeat(item: Item, items: readonly Item[]): boolean {
-  const { topic } = item;
-  const earlier = items.slice(0, items.indexOf(item));
-  return topic?.kind === 'failure' && earlier.some(({ follows }) => follows && isShownAsHarm(topic.failure, follows));
+  const { topic, follows } = item;
+  const steps = items.slice(0, items.indexOf(item)).flatMap((it) => it.follows ?? []);
+  if (follows !== undefined) return steps.some((step) => sharesHarmRun(step, follows));
+  return topic?.kind === 'failure' && steps.some((step) => isShownAsHarm(topic.failure, step));
 }
 
 function greeting(report: GradeReport) {

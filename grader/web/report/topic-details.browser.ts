@@ -95,7 +95,10 @@ function commandEntries(shown: ShownReport, failure: Failure): Entry[] {
   const replay = test && replayCommand(test.counterexample, savingOf(shown));
   if (!test?.counterexample.events.length)
     return entry.command('To see it', replay ? `${replay} --open` : failureCommand(report, failure));
-  return [...(replay ? entry.command('Replay', replay) : []), ...entry.command('Rerun', rerunCommand(report, test))];
+  return [
+    ...(replay ? entry.command('Replay', replay) : []),
+    ...entry.command('Rerun', rerunCommand(report, test, savingOf(shown))),
+  ];
 }
 
 function problemList(problems: readonly Problem[], context: LinkContext) {

@@ -1,4 +1,5 @@
 /** Turns the failures of the tests into those of the report, with a counterexample for each one that is shown. */
+import { isWalk } from '../../../engine/simulator/walk-moves.ts';
 import { citedEvents } from '../../../engine/trace/describe.ts';
 import type { WorldTest } from '../../course/make-world.ts';
 import type { EngineNote } from '../api.ts';
@@ -73,6 +74,7 @@ export function failuresOf(
       because,
       where,
       ...(seed !== undefined && { seed }),
+      ...(failure.run && isWalk(failure.run.choices) && { isWalk: true }),
       counterexample: best?.counterexample ?? null,
     };
   });

@@ -260,11 +260,14 @@ describe('harm', () => {
     expect(files.get('runs/harm.lockstep')).toEqual(Buffer.from('BBBB', 'base64'));
   });
 
-  test('an autograder draws it once, under the step', () => {
-    const { tests } = gradescopeResults(reportWithHarm());
+  test('an autograder draws it once, under the first step', () => {
+    const report = reportWithHarm();
+    const second = { ...report.failures[0]!, id: 'total-order' };
+    const { tests } = gradescopeResults({ ...report, failures: [...report.failures, second] });
     const outputOf = (rule: string) => tests.find(({ name }) => name.endsWith(rule))?.output;
     expect(outputOf('grant-order')).toMatch(/Consequence.*violates grant-order\n/s);
     expect(outputOf('grant-order')).not.toContain('lockstep replay');
+    expect(outputOf('total-order')).toMatch(/the run that is shown for grant-order\.\n$/);
     expect(outputOf('one-holder')).toMatch(/shown as the consequence of grant-order\.$/);
   });
 });
