@@ -1,5 +1,6 @@
 /** What the page has to say: why the run has ended, and what is wrong with the program. */
 import { html, nothing } from 'lit-html';
+import { isWalk } from '../../../engine/simulator/walk-moves.ts';
 import { explanationOf } from '../../../views/reports/explanation.ts';
 import { banner } from '../../stage/banner.browser.ts';
 import { bannerOf } from '../../stage/violation.ts';
@@ -34,8 +35,9 @@ function scripted(player: Player, { ending }: Frame) {
   const takeOver = ending
     ? 'To take over from the test, rewind to any event and make a move.'
     : button('Take over from here', () => player.act());
-  return html`<p class="card">This is the schedule of the test <code>${player.run.test}</code>, with the current program.
-    ${takeOver}</p>`;
+  const { test, choices = [] } = player.run;
+  const whose = isWalk(choices) ? 'that the search for harm found' : html`of the test <code>${test}</code>`;
+  return html`<p class="card">This is the schedule ${whose}, with the current program. ${takeOver}</p>`;
 }
 
 function ended(player: Player, ending: Ending) {
