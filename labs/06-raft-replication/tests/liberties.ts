@@ -5,7 +5,7 @@
 import { type Liberty, type NodeId, type Rule, typed } from '#course';
 import * as raft from '#lab/shared/raft';
 import { acknowledged } from './rules/stored-log.ts';
-import { ranges } from './worlds/domain.ts';
+import { LARGE, ranges } from './worlds/domain.ts';
 
 const { liberty } = typed<raft.RaftTypes>();
 
@@ -28,25 +28,45 @@ const commitsAhead = (setting: raft.LibertySetting) =>
         : undefined,
   });
 
-/** The leader in Raft's TLA+ specification sends one entry at a time. */
-const sendsMoreThan = (most: number, setting: raft.LibertySetting) =>
+/** The same entries, in requests of at most this many. */
+function split(message: raft.AppendEntries, most: number, isFifo: boolean): raft.AppendEntries[] {
+  const { prevLogIndex, prevLogTerm, entries } = message;
+  // A script relies on all entries arriving. In a storm, the leader sends the rest after the reply.
+  const end = isFifo ? entries.length : most;
+  const requests: raft.AppendEntries[] = [];
+  for (let start = 0; start < end; start += most) {
+    const previous = { prevLogIndex: prevLogIndex + start, prevLogTerm: entries[start - 1]?.term ?? prevLogTerm };
+    const request = { ...message, ...previous, entries: entries.slice(start, start + most) };
+    requests.push(endOf(request) < endOf(message) ? withLimitedCommit(request) : request);
+  }
+  return requests;
+}
+
+/**
+ * A program whose leader has any lower limit need not cope with the batches of ours, which then keep to the largest
+ * `maxEntries`. Its own nodes try the sizes in between, in `long-backlog`.
+ */
+const sendsLargeBatches = (setting: raft.LibertySetting) =>
   liberty({
     ...setting,
-    id: `sends-more-than-${most}`,
-    does: `sends more than ${most === 1 ? 'one entry' : `${most} entries`} in a request`,
-    instead({ message }, _, isFifo) {
-      if (message.type !== 'appendEntries' || message.entries.length <= most) return undefined;
-      const { prevLogIndex, prevLogTerm, entries } = message;
-      // A script relies on all entries arriving. In a storm, the leader sends the rest after the reply.
-      const end = isFifo ? entries.length : most;
-      const requests: raft.AppendEntries[] = [];
-      for (let start = 0; start < end; start += most) {
-        const previous = { prevLogIndex: prevLogIndex + start, prevLogTerm: entries[start - 1]?.term ?? prevLogTerm };
-        const request = { ...message, ...previous, entries: entries.slice(start, start + most) };
-        requests.push(endOf(request) < endOf(message) ? withLimitedCommit(request) : request);
-      }
-      return requests;
+    id: 'sends-large-batches',
+    does: `sends as many as ${LARGE.batch} entries in a request`,
+    instead({ node, message }, _, isFifo) {
+      const most = raft.isJudged(node) ? LARGE.batch - 1 : ranges.maxEntries.to;
+      return message.type === 'appendEntries' && message.entries.length > most
+        ? split(message, most, isFifo)
+        : undefined;
     },
+  });
+
+/** The leader in Raft's TLA+ specification sends one entry at a time. */
+const sendsBatches = (setting: raft.LibertySetting) =>
+  liberty({
+    ...setting,
+    id: 'sends-more-than-1',
+    does: 'sends more than one entry in a request',
+    instead: ({ message }, _, isFifo) =>
+      message.type === 'appendEntries' && message.entries.length > 1 ? split(message, 1, isFifo) : undefined,
   });
 
 const keyOf = (follower: NodeId, term: number): string => `${term} ${follower}`;
@@ -101,8 +121,8 @@ const omitsConflictTerm = (setting: raft.LibertySetting) =>
 
 /** A failure is blamed on the first that cures it, and a heartbeat that is ahead may commit ahead too. */
 export const replicationLiberties = (setting: raft.LibertySetting): Liberty[] => [
-  sendsMoreThan(ranges.maxEntries.to, setting),
-  sendsMoreThan(1, setting),
+  sendsLargeBatches(setting),
+  sendsBatches(setting),
   commitsAhead(setting),
   beatsAhead(setting),
   omitsHint(setting),

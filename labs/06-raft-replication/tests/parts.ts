@@ -19,7 +19,7 @@ import { stall } from './causes/progress.ts';
 import { lastEntryInSnapshot } from './causes/snapshots.ts';
 import { omitsEmptyKeys, refusesOldRequests, replicationLiberties } from './liberties.ts';
 import * as answering from './rules/answering.ts';
-import { appliedInOrder, committedApplied } from './rules/applied.ts';
+import { appliedFromLog, appliedInOrder, committedApplied } from './rules/applied.ts';
 import * as commits from './rules/commits.ts';
 import { answeredInTime, appliedInTime, repairedInTime, repairGoesOn } from './rules/deadlines.ts';
 import * as followers from './rules/followers.ts';
@@ -77,6 +77,7 @@ const rulesA = [
   leaders.entriesSent,
   commits.commitByMajority,
   commits.ownTermCommit,
+  appliedFromLog,
   appliedInOrder,
   safety.logMatching,
   safety.leaderCompleteness,
@@ -85,7 +86,13 @@ const rulesA = [
   answering.interfaceFollowed,
   committedApplied,
 ];
-const rulesB = [...rulesA, commits.durableBeforeReply, commits.durableBeforeCommit, answering.conflictHints];
+const rulesB = [
+  ...rulesA,
+  commits.durableBeforeReply,
+  answering.committedStored,
+  commits.durableBeforeCommit,
+  answering.conflictHints,
+];
 export const rulesC = [
   ...rulesB,
   replies.replyAfterApply,
@@ -98,7 +105,8 @@ export const rulesD = [
   snapshots.snapshotDurable,
   snapshots.snapshotComplete,
   snapshots.logCompacted,
-  snapshots.snapshotLayout,
+  snapshots.snapshotStored,
+  unscored(snapshots.snapshotExact), // in some storms, only played leaders send snapshots
 ];
 
 const electionRules = raft.electionRulesKept(followers.entriesStored);

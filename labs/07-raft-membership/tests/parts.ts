@@ -150,7 +150,7 @@ export const stormRules = {
   growing: [...passing(rulesA), ...before.A, recovers(changesMade)],
   /** Without stickiness, removed servers may keep a cluster from working. */
   shrinking: [...passing(rulesA), ...before.A],
-  B: [...passing(rulesB), ...before.B, recovers(transfers.transferAbandoned)],
+  B: [...passing(rulesB), ...before.B, recovers(changesMade)],
   C: [...passing(rulesC), ...before.C, recovers(changesMade)],
   mixed: [...ofMixed, recovers(mixedClusterWorks)],
   D: [...passing(rulesD), ...before.D, recovers(changesMade)],

@@ -156,7 +156,11 @@ export const earlyReply = inHandler((handler, run, reply: Id) => {
 export const unconfirmedRead = inHandler((handler, { first }) => {
   const { node, n, from, message, request, after } = handler;
   if (after === null) return undefined;
-  if (after.role !== 'leader') return `${node} is a ${after.role} when it answers. Only a leader can confirm a read.`;
+  if (after.role !== 'leader')
+    return (
+      `${node} is a ${after.role} when it answers. Only a leader can confirm a read. If the read has an entry of its ` +
+      'own, check that the committed entry has the same term, not just the same index.'
+    );
   if (request !== undefined)
     return `${node} answers in #${n}, on ${triggerOf(handler)}. Send a round of heartbeats, and wait for replies.`;
   if (!isReply(message) || first === undefined) return undefined;

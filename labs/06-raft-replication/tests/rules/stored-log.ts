@@ -2,6 +2,7 @@
 import type { Absence, Facts, Rule, Tracker } from '#course';
 import * as raft from '#lab/shared/raft';
 import type { ReplicationTypes } from '../protocol.ts';
+import { sameEntry } from './entries.ts';
 
 export type RaftFacts = Facts<ReplicationTypes>;
 /** The fields common to all facts about a server. */
@@ -27,6 +28,15 @@ export const copyOf = (log: raft.StoredLog): raft.StoredLog => ({ ...log, entrie
 /** The entry that this write appends to the log, if it does. */
 export const appended = ({ op }: Facts['write']) =>
   op.kind === 'append' && op.log === 'log' ? { index: op.index, entry: raft.entryOf(op.value) } : undefined;
+
+/**
+ * The same, unless a lazy truncation has removed this very entry and the write only puts it back. A server that saves
+ * its log by rewriting it does that, and no crash can tell.
+ */
+export function newlyAppended(fact: Facts['write'], { durable }: raft.Stored) {
+  const added = appended(fact);
+  return added && durable !== null && sameEntry(raft.entryAt(durable, added.index), added.entry) ? undefined : added;
+}
 
 /** The first index that this write removes from the end of the log, if it does. */
 export function truncated({ op }: Facts['write'], log: raft.StoredLog): number | undefined {

@@ -4,7 +4,7 @@ import * as raft from '#lab/shared/raft';
 import type { part } from '../parts.ts';
 import { readConfirmed } from '../rules/replies.ts';
 import { INTERVAL, reliable, servers } from '../worlds/clusters.ts';
-import { LARGE, ranges } from '../worlds/domain.ts';
+import { LARGE } from '../worlds/domain.ts';
 import { withPlayedFollower } from '../worlds/played-follower.ts';
 import {
   applies,
@@ -130,8 +130,8 @@ export const oldRoundRefused = (scenario: Setting['scenario']): Test =>
 
 // ── Occasions to take a liberty ─────────────────────────────────────────────────────────────────────────────────────
 
-/** The terms of a log that does not fit into two of the largest batches. */
-export const backlog: readonly number[] = Array(2 * ranges.maxEntries.to + 1).fill(1);
+/** The terms of a log that does not fit into the largest batch of a played leader. */
+export const backlog: readonly number[] = Array(LARGE.batch + 1).fill(1);
 
 /** s1 and s2 commit their logs while s3 is cut off. `meanwhile` starts when s3 is back, and has yet to catch up. */
 export function returnsToBacklog(meanwhile: Script = []): Script {

@@ -113,7 +113,7 @@ const acceptEntries = lessonStep('A1', 'Accept entries', 'server.ts', [
   ),
 ]);
 
-const applyRules = [raft.followerCommit, raft.appliedInOrder];
+const applyRules = [raft.followerCommit, raft.appliedFromLog, raft.appliedInOrder];
 
 export const appliesAsFollower = check('From leaderCommit to applied', withLog([]), applyRules, [
   leader.sendsEntries(0, 2, 1),
@@ -350,7 +350,7 @@ const trackFollowers = lessonStep('A5', 'Track each follower', 'server.ts', [
   ]),
 ]);
 
-const commitRules = [raft.commitByMajority, raft.fullMajorityCommits, raft.appliedInOrder];
+const commitRules = [raft.commitByMajority, raft.fullMajorityCommits, raft.appliedFromLog, raft.appliedInOrder];
 
 export const commitsAlone = check('Counting only when a reply arrives', cluster(1), commitRules, [
   expectElected,

@@ -110,7 +110,7 @@ const keepSessions = lessonStep('C2', 'Keep sessions', 'server.ts', [
   check(
     'Checking when the request arrives',
     withSuccessor,
-    [raft.appliedInOrder],
+    [raft.appliedFromLog, raft.appliedInOrder],
     [
       expectElected,
       ask('s1', annAppends),

@@ -79,7 +79,7 @@ export const sendsCommandOf = (client: string, to = 's2'): Watch => ({
 export const acknowledges = (from: NodeId, index: number, type = 'appendReply'): Watch =>
   sendsMatching({ from, type, where: whereMessage((it) => raft.acknowledged(it) >= index) });
 
-export const storeRules = [raft.consistencyCheck, raft.entriesStored, raft.durableBeforeReply];
+export const storeRules = [raft.consistencyCheck, raft.entriesStored, raft.durableBeforeReply, raft.committedStored];
 export const logRules = [...storeRules, raft.matchingEntriesKept];
 
 export const expectAppliedIndex = (index: number): Instruction =>

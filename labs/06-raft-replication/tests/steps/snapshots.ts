@@ -48,7 +48,7 @@ const takeSnapshots = lessonStep('D1', 'Take snapshots', 'server.ts', [
   check(
     'What goes into it',
     withLog([], compacting),
-    [raft.snapshotLayout, raft.snapshotComplete],
+    [raft.snapshotStored, raft.snapshotComplete],
     raft.scriptedLeader('p1', 3, [...entries(5), 2]).sendsEntries(0, 6, 5),
   ),
   check('Entries that are gone', withLog([], compacting), logRules, [
@@ -80,7 +80,7 @@ const takeSnapshots = lessonStep('D1', 'Take snapshots', 'server.ts', [
   check(
     'Restoring only part of the state',
     cluster(1, alwaysCompacting),
-    [raft.appliedInOrder],
+    [raft.appliedFromLog, raft.appliedInOrder],
     [
       expectElected,
       gets('s1', annAppends),
@@ -138,7 +138,7 @@ const sendSnapshots = lessonStep('D2', 'Send a snapshot', 'server.ts', [
   check(
     'Sending your current store',
     servers(twoCompacting, 1),
-    [raft.snapshotComplete],
+    [raft.snapshotComplete, raft.snapshotExact],
     [expectElected, times(6, (i) => [gets('s1', append('bob', i + 1, 'b')), wait(INTERVAL)])],
   ),
   checkWithFollower('Using the reply', twoCompacting, [
@@ -167,9 +167,11 @@ const sendSnapshots = lessonStep('D2', 'Send a snapshot', 'server.ts', [
 const installRules = [
   raft.snapshotInstalled,
   raft.snapshotDurable,
-  raft.snapshotLayout,
+  raft.snapshotStored,
   raft.durableBeforeReply,
+  raft.committedStored,
   raft.interfaceFollowed,
+  raft.appliedFromLog,
   raft.appliedInOrder,
 ];
 /** The server takes no snapshot of its own in a short script. */

@@ -15,7 +15,7 @@ import * as raft from '#lab/06-raft-replication';
 import { appendedEarly, askedFor, promotedLate, promotedOnRefusal } from '../causes/changes.ts';
 import type { MembershipTypes } from '../protocol.ts';
 import { type Appending, type Leader, leaders } from './leaders.ts';
-import { describeRequest, differingList, leadsTo, resultOf } from './requests.ts';
+import { describeRequest, differingList, firstStepsOf, leadsTo, resultOf } from './requests.ts';
 
 const { nodeRule } = typed<MembershipTypes>();
 
@@ -79,9 +79,11 @@ function notAsAsked(change: Change, isSame: IsSame): Violation | undefined {
     if (isSame(configuration, last)) return undefined;
     return new Violation(wrongList(change, [last]), leavesJointWrongly({ ...detailsOf(change), last }));
   }
+  const { unanswered } = leader.leadership;
+  const allowed = [...unanswered.values()].flatMap((it) => firstStepsOf(it, previous));
+  if (allowed.some((step) => isSame(step, configuration))) return undefined;
   const open = [...leader.leadership.open.values()];
   const results = open.flatMap((it) => (it.type === 'transfer' ? [] : (resultOf(it, previous) ?? [])));
-  if (results.some((result) => isSame(result, configuration))) return undefined;
   if (open.length === 0) return new Violation({ facts: [ref] }, changesUnasked(detailsOf(change)));
   return new Violation(wrongList(change, results), changesOtherwise({ ...detailsOf(change), open }));
 }
@@ -165,25 +167,27 @@ function notCaughtUp(change: Change): Violation | undefined {
   return undefined;
 }
 
-/** Whether the change starts or ends joint consensus, or should. */
+/** Whether the change ends joint consensus, or starts it for a `reconfigure`, or should. */
 function isJoint({ previous, configuration, leader }: Change): boolean {
-  const open = [...leader.leadership.open.values()];
-  const asked = open.find((it) => leadsTo(it, previous, configuration)) ?? open.find((it) => it.type === 'reconfigure');
-  return previous.next !== null || asked?.type === 'reconfigure';
+  if (previous.next !== null) return true;
+  const { open, unanswered } = leader.leadership;
+  const asked = [...open.values(), ...unanswered.values()].find((it) => leadsTo(it, previous, configuration));
+  if (asked !== undefined) return asked.type === 'reconfigure' && configuration.next !== null;
+  return [...open.values()].some(({ type }) => type === 'reconfigure');
 }
 
 const goal = 'a leader appends a configuration';
 
 const causesOfWrongChange = [
   causeOf(changesOtherwise, askedFor),
-  causeOf(changesUnasked, 'A request is closed once you answer it or stop leading.'),
+  causeOf(changesUnasked, 'A request is closed once you answer it.'),
 ];
 
 export const changeAsAsked = nodeRule({
   id: 'change-as-asked',
   class: 'safety',
   isGuarantee: true,
-  rule: 'A leader changes the voters only as an open, valid change asks.',
+  rule: 'A leader changes the voters only as an unanswered, valid change asks.',
   source: 'thesis §4.1',
   cause: causesOfWrongChange,
   lecture: 'one-server-at-a-time',
@@ -199,7 +203,7 @@ const changesVoters = ({ previous, configuration }: Change): boolean => !sameVot
 export const learnersAsAsked = nodeRule({
   id: 'learners-as-asked',
   class: 'liveness',
-  rule: 'A leader adds and removes learners only as an open, valid change asks.',
+  rule: 'A leader adds and removes learners only as an unanswered, valid change asks.',
   source: 'thesis §4.2.1',
   cause: causesOfWrongChange,
   lecture: 'learners',
@@ -239,7 +243,11 @@ export const ownTermFirst = nodeRule({
   goal: 'a leader changes the voters',
   perNode: leaders,
   on: {
-    write: eachChange((change) => !isJoint(change) && (beforeOwnCommit(change, sameVoters) ?? changesVoters(change))),
+    write: eachChange((change) => {
+      if (isJoint(change)) return false;
+      // A joint configuration cannot be committed without a majority of the old voters, so it need not wait.
+      return change.configuration.next !== null || (beforeOwnCommit(change, sameVoters) ?? changesVoters(change));
+    }),
   },
 });
 

@@ -9,6 +9,8 @@ export const momentOf = ({ at, ref }: Pick<Facts['request'], 'at' | 'ref'>): raf
 export class Leadership {
   /** By id. */
   readonly open = new Map<number, raft.OperatorRequest>();
+  /** The open requests, and those that it left unanswered when it stopped leading. It may still carry them out. */
+  readonly unanswered = new Map<number, raft.OperatorRequest>();
   readonly matches = new raft.Matches();
   /** When each follower last sent a success reply. */
   readonly heard = new Map<NodeId, raft.Moment>();
@@ -74,7 +76,7 @@ export const leaders: Tracker<Leader, MembershipTypes> = {
       if (isSuccess && message.term === leadership.term) leadership.heard.set(from, momentOf(fact));
     },
     write(fact, leader) {
-      const added = raft.appended(fact);
+      const added = raft.newlyAppended(fact, leader);
       leader.appending = undefined;
       if (added === undefined || added.entry.term <= leader.leadership.follows) return;
       leader.leadership.enter(added.entry.term);
@@ -91,7 +93,9 @@ export const leaders: Tracker<Leader, MembershipTypes> = {
   },
   after: {
     request({ request }, { leadership }) {
-      if ('id' in request) leadership.open.set(request.id, request);
+      if (!('id' in request)) return;
+      leadership.open.set(request.id, request);
+      leadership.unanswered.set(request.id, request);
     },
     write(fact, leader) {
       const { log, leadership, appending } = leader;
@@ -102,7 +106,9 @@ export const leaders: Tracker<Leader, MembershipTypes> = {
       raft.followWrite(leader, fact);
     },
     output({ value }, { leadership }) {
-      if ('id' in value) leadership.open.delete(value.id);
+      if (!('id' in value)) return;
+      leadership.open.delete(value.id);
+      leadership.unanswered.delete(value.id);
     },
     handled({ after }, { leadership }) {
       if (after.role !== 'leader') leadership.open.clear();

@@ -134,7 +134,9 @@ export const readByQuorum: AnyProperty = {
   ...raft.readConfirmed,
   id: 'read-by-quorum',
   class: 'safety',
-  rule: 'A leader answers a read only once a quorum has confirmed, after the read arrived, that it is still the leader.',
+  rule:
+    'A server answers a read only once a quorum has confirmed, after the read arrived, that it is still the leader, ' +
+    'or once an entry that it has appended as leader since then is committed.',
   source: 'thesis §4.1, §6.4',
   cause: [miscount],
   lecture: 'the-model',

@@ -52,10 +52,22 @@ export function isValid(request: raft.OperatorRequest, present: Configuration, l
   return request.server !== leader && raft.isVoter(present, request.server);
 }
 
-export function leadsTo(request: raft.OperatorRequest, present: Configuration, next: Configuration): boolean {
+/**
+ * The configurations that may carry out a request, or start to. A change of a single voter is safe both with and
+ * without a joint configuration, whichever kind of request asks for it.
+ */
+export function firstStepsOf(request: raft.OperatorRequest, present: Configuration): Configuration[] {
   const result = request.type === 'transfer' ? null : resultOf(request, present);
-  return result !== null && raft.sameConfiguration(result, next);
+  if (result === null) return [];
+  const { voters } = present;
+  const { learners } = result;
+  const wanted = result.next ?? result.voters;
+  if (without(wanted, ...voters).length + without(voters, ...wanted).length !== 1) return [result];
+  return [result, result.next === null ? { voters, next: wanted, learners } : { voters: wanted, next: null, learners }];
 }
+
+export const leadsTo = (request: raft.OperatorRequest, present: Configuration, next: Configuration): boolean =>
+  firstStepsOf(request, present).some((step) => raft.sameConfiguration(step, next));
 
 /** Whether the configuration matches the change. */
 export function fulfils(configuration: Configuration, change: raft.Change): boolean {

@@ -63,7 +63,7 @@ const findConfiguration = lessonStep('A2', 'Find your configuration', 'server.ts
   check(
     'Applying a configuration',
     amongPlayed,
-    [raft.appliedInOrder],
+    [raft.appliedFromLog, raft.appliedInOrder],
     [
       leader(0, 2, 2),
       expect(

@@ -150,7 +150,7 @@ export const playedTests: readonly Test[] = [
   raft.partB.storm({
     id: 'played-transfers',
     title: 'one server hands over to simulated servers and succeeds them, while the membership changes',
-    properties: rulesOf(stormRules.B, raft.transferAbandoned),
+    properties: rulesOf(stormRules.B, raft.changesMade),
     seeds: 31,
     features: ofB,
     world: (draw, has) => played(draw, always('transfers', has), has('checkQuorum')),
