@@ -151,6 +151,7 @@ export const appendTests: readonly Test[] = [
       second.sendsEntries(1, 1, 3),
       second.sendsEntries(1, 2, 3),
       second.sendsEntries(3, 3, 3),
+      second.sendsEntries(3, 4, 3), // an empty request may be a liberty
       second.sendsEntries(2, 3, 3),
     ],
   }),
