@@ -39,10 +39,13 @@ async function run(clone: string, command: string, expected = 0): Promise<Usage>
   return usage;
 }
 
-/** The CPU seconds of grading a skeleton. It exits with 1, as a crash does, so this also looks for the report. */
-async function gradeSkeleton(clone: string, lab: string): Promise<number> {
+/**
+ * The CPU seconds of grading a program that fails, by default the skeleton. It exits with 1, as a crash does, so this
+ * also looks for the report.
+ */
+async function gradeFailing(clone: string, lab: string, flags = ''): Promise<number> {
   const report = `${clone}-report.txt`;
-  const { cpuSeconds } = await run(clone, `${LOCKSTEP} grade ${lab} > "${report}"`, 1);
+  const { cpuSeconds } = await run(clone, `${LOCKSTEP} grade ${lab} ${flags} > "${report}"`, 1);
   if (!readFileSync(report, 'utf8').includes(`Lab ${lab}`))
     throw new Error(`Lab ${lab} was not graded. See ${clone}.log.`);
   return cpuSeconds;
@@ -69,8 +72,8 @@ interface Work {
     readonly combine?: (values: readonly number[]) => number;
   }[];
   readonly rounds?: number;
-  /** A number for each row. */
-  readonly measure: (clone: string) => Promise<readonly number[]>;
+  /** A number for each row. `round`: from 0. */
+  readonly measure: (clone: string, round: number) => Promise<readonly number[]>;
 }
 
 const firstGrading: Work = {
@@ -78,7 +81,7 @@ const firstGrading: Work = {
   rounds: ROUNDS.grading,
   async measure(clone) {
     removeCaches(clone);
-    return [await gradeSkeleton(clone, '00')];
+    return [await gradeFailing(clone, '00')];
   },
 };
 
@@ -86,9 +89,9 @@ const warmGrading: Work = {
   rows: [{ name: '`grade 06` of the skeleton, warm', unit: 'CPU s', aim: 0.8 }],
   rounds: ROUNDS.grading,
   async measure(clone) {
-    await gradeSkeleton(clone, '06');
+    await gradeFailing(clone, '06');
     remove(clone, ...PROGRESS); // the bundles stay, but every test runs again
-    return [await gradeSkeleton(clone, '06')];
+    return [await gradeFailing(clone, '06')];
   },
 };
 
@@ -136,6 +139,44 @@ const integration: Work = {
   },
 };
 
+/** Every 22nd variant of each lab at the baseline, from the 11th. Some are unsafe, and some only imperfect. */
+const FAILING = {
+  '05': ['votes-carried-over', 'drawn-once', 'two-timeouts', 'deadline-only-grows', 'first-vote-after-boot-unsaved'],
+  '06': [
+    'drops-conflicting-term',
+    'old-term-commit',
+    'sends-all-again',
+    'lease',
+    'next-read-keeps-its-place',
+    'only-latest-round-confirms',
+    'never-backs-up',
+    'snapshot-reply-keeps-leader',
+  ],
+  '07': [
+    'learners-commit',
+    'changed-at-append',
+    'no-flag',
+    'followers-never-shrink',
+    'before-forgets-snapshot',
+    'never-removes',
+    'repeat-ends-leaving',
+  ],
+};
+
+/** Most of a real class fails something, so this is what grading a class costs. Each round takes the next program. */
+function failingPrograms(): Work {
+  const programs = Object.entries(FAILING).flatMap(([lab, ids]) => ids.map((id) => ({ lab, id })));
+  return {
+    rows: [{ name: `\`grade --full\` of ${programs.length} failing programs`, unit: 'CPU s', aim: 0.6, combine: sum }],
+    rounds: programs.length,
+    async measure(clone, round) {
+      const { lab, id } = programs[round] as (typeof programs)[number]; // there is one for each round
+      remove(clone, ...PROGRESS);
+      return [await gradeFailing(clone, lab, `--variant ${id} --full`)];
+    },
+  };
+}
+
 const git = (...args: string[]) => execFileSync('git', args, { cwd: kitRoot, encoding: 'utf8', stdio: 'pipe' }).trim();
 
 /** The short hash. */
@@ -171,7 +212,8 @@ async function compare(works: readonly Work[], against: string, say: Say): Promi
   for (const { rows, rounds = 1, measure } of works) {
     const pairs: { ours: readonly number[]; theirs: readonly number[] }[] = [];
     // They take turns, so that a change in the machine's speed affects both.
-    while (pairs.length < rounds) pairs.push({ ours: await measure(ours), theirs: await measure(theirs) });
+    for (let round = 0; round < rounds; round++)
+      pairs.push({ ours: await measure(ours, round), theirs: await measure(theirs, round) });
     for (const [place, { name, unit, aim, combine = median }] of rows.entries()) {
       const now = combine(pairs.map((pair) => pair.ours[place] ?? Number.NaN));
       const before = combine(pairs.map((pair) => pair.theirs[place] ?? Number.NaN));
@@ -184,9 +226,10 @@ async function compare(works: readonly Work[], against: string, say: Say): Promi
 }
 
 const shortForm = [firstGrading, warmGrading, studentCopy, realCluster, kitTests];
+const forms = { short: shortForm, whole: [...shortForm, integration], failing: [failingPrograms()] };
 
 /** `against`: any name of a commit. */
-export const cost = (form: 'short' | 'whole', against = BASELINE): Benchmark => ({
+export const cost = (form: keyof typeof forms, against = BASELINE): Benchmark => ({
   what: `what tests, gradings and installations cost, beside commit ${against}`,
-  run: (say) => compare(form === 'short' ? shortForm : [...shortForm, integration], against, say),
+  run: (say) => compare(forms[form], against, say),
 });

@@ -16,6 +16,8 @@ const benchmarks: { readonly [name: string]: (options: BenchOptions) => Promise<
   pipeline: async () => (await import('./pipeline.ts')).pipeline,
   explore: async () => (await import('./exploring.ts')).exploring,
   lines: async () => (await import('./lines.ts')).lines,
+  harm: async () => (await import('./harm.ts')).harm,
+  lottery: async () => (await import('./lottery.ts')).lottery,
   rumours: async () => (await import('./rumours.ts')).rumours,
   'outage-10': async () => (await import('./outage.ts')).outage,
   nemesis: async () => (await import('./nemesis.ts')).correctPrograms,
@@ -23,6 +25,7 @@ const benchmarks: { readonly [name: string]: (options: BenchOptions) => Promise<
   class: async () => (await import('./classes.ts')).wholeClass,
   quiz: async () => (await import('./classes.ts')).quiz,
   cost: async ({ against }) => (await import('./cost.ts')).cost('whole', against),
+  'cost-failing': async ({ against }) => (await import('./cost.ts')).cost('failing', against),
   'cost-short': async ({ against }) => (await import('./cost.ts')).cost('short', against),
 };
 

@@ -81,15 +81,16 @@ export function walkOf(choices: readonly Choice[]): Walk | undefined {
     if (identity.startsWith('move ') && isMove(deviation)) moves.set(Number(identity.slice('move '.length)), deviation);
   const { after } = Object(chosen.get('walk'));
   const random = chosen.get('random moves');
-  return { after: Number(after) || 0, moves, random: areRandomMoves(random) ? random : undefined };
+  return { after: Number.isSafeInteger(after) ? after : 0, moves, random: areRandomMoves(random) ? random : undefined };
 }
 
 const moveKinds: readonly WalkMove['kind'][] = ['wait', 'request', 'crash', 'pause', 'resume'];
 
-/** The other fields only serve to look things up. */
+/** A node or a timer of the wrong type is merely not found. */
 function isMove(value: Json): value is Json & WalkMove {
-  const { kind, from, u = 0 } = Object(value);
-  if (kind === 'deliver') return typeof from === 'string';
+  const { kind, from, node, type, sentIn, nth, u = 0 } = Object(value);
+  if (kind === 'deliver')
+    return [from, node, type].every((it) => typeof it === 'string') && [sentIn, nth].every(Number.isSafeInteger);
   return moveKinds.includes(kind) && typeof u === 'number' && u >= 0 && u < 1;
 }
 

@@ -18,6 +18,7 @@ import type { Variant } from '../../grading/loader/variants.ts';
 import { causesFile, recordedCauses, renderCauses } from './causes.ts';
 import { checkAlternative, checkSkeleton, checkSolution } from './check-correct.ts';
 import { checkExam } from './check-exam.ts';
+import { checkHarm } from './check-harm.ts';
 import { checkPlayground } from './check-playground.ts';
 import { checkPoints } from './check-points.ts';
 import { checkEscapes, checkGoals, checkWorlds } from './check-reach.ts';
@@ -146,6 +147,7 @@ async function runSteps(check: LabCheck, skipped: Skipped): Promise<Omit<Outcome
     causes.push(...found.causes);
   }
   await checkPoints({ ...check, caught, unchecked });
+  await checkHarm(check, alternatives, caught);
   checkGoals(check, correct);
   if (check.isFull) await checkEscapes(variants, check);
   await checkExam(check);

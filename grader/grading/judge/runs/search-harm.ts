@@ -26,7 +26,7 @@ export interface HarmSearch {
   readonly faults: readonly WalkFault[];
   readonly bounds: Bounds;
   /** The events of all runs together. Default: `EVENTS_MAX`. */
-  readonly eventsMax?: number;
+  readonly eventsMax?: number | undefined;
   /** Called before each run. */
   readonly onRun: (done: number) => void;
 }
