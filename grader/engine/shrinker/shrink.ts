@@ -1,9 +1,9 @@
 /**
  * Makes a failing run simpler: it leaves out what the failure does not need, and gives the rest rounder times. It
  * expresses both as choices (`engine/simulator/deviations.ts`). A run counts as simpler if it fails in the same way and
- * has no more events. Unusual values and large sizes go first, then a walk's moves, faults, requests, nodes, messages and times, in
- * chunks and then one by one, until nothing more can be removed or the budget is spent. The shrinker uses no randomness
- * and leaves the running to its caller, so it always shrinks the same run in the same way.
+ * has no more events. Unusual values and large sizes go first, then a walk's moves, faults, requests, nodes, messages
+ * and times, in chunks and then one by one, until nothing more can be removed or the budget is spent. The shrinker uses
+ * no randomness and leaves the running to its caller, so it always shrinks the same run in the same way.
  */
 import type { Json } from '#contract';
 import type { WorldPlan } from '../simulator/plan.ts';

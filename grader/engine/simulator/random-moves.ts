@@ -8,8 +8,7 @@ import { finish, mix, unit } from '../base/draw.ts';
 import { groupBy } from '../base/groups.ts';
 import type { NodeState } from './node-state.ts';
 import type { Entry } from './queue.ts';
-import type { WalkMessage } from './walk-director.ts';
-import type { RandomMoves, WalkMove } from './walk-moves.ts';
+import type { RandomMoves, WalkMessage, WalkMove } from './walk-moves.ts';
 import type { WorldState } from './world-state.ts';
 
 /** The probabilities from which each walk picks its own. */

@@ -1,4 +1,4 @@
-/** What a person (`manual-world.ts`) and an adversary (`walk-director.ts`) both do to a world that a test has planned. */
+/** How a person (`manual-world.ts`) or an adversary (`walk-director.ts`) takes over a world from its test. */
 import { toMicros } from '../base/time.ts';
 import { release } from './apply-effect.ts';
 import type { NodeState } from './node-state.ts';

@@ -14,16 +14,8 @@ import type { NodeState } from './node-state.ts';
 import { controlEntry, Entry, isWake, LAST } from './queue.ts';
 import { RandomAdversary } from './random-moves.ts';
 import { cancelSchedule, setLink } from './take-over.ts';
-import { type Delivery, moveIdentity, type Walk, type WalkMove } from './walk-moves.ts';
+import { type Delivery, moveIdentity, type Walk, type WalkMessage, type WalkMove } from './walk-moves.ts';
 import type { Director, WorldState } from './world-state.ts';
-
-/** A message between two nodes. */
-export interface WalkMessage extends HeldMessage {
-  readonly delivery: Delivery;
-  /** When the plan's network would have delivered it, in µs. It arrives no sooner. */
-  readonly due: number;
-  hasArrived: boolean;
-}
 
 /** A move that had an effect. */
 export interface MadeMove {

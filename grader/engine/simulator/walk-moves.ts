@@ -7,6 +7,7 @@
  */
 import type { Json, NodeId } from '#contract';
 import type { Choice } from '../trace/transcript.ts';
+import type { HeldMessage } from './messages.ts';
 
 /**
  * A copy of a message arrives, whether or not one has arrived before. It is the `nth` of its type on its link that was
@@ -19,6 +20,14 @@ export interface Delivery {
   readonly type: string;
   readonly sentIn: number;
   readonly nth: number;
+}
+
+/** A message between two nodes. */
+export interface WalkMessage extends HeldMessage {
+  readonly delivery: Delivery;
+  /** When the plan's network would have delivered it, in µs. It arrives no sooner. */
+  readonly due: number;
+  hasArrived: boolean;
 }
 
 /** A move whose node, message or timer does not exist does nothing. */

@@ -126,7 +126,7 @@ export function pointsOf(
   return Math.max(0, Math.min(earned - sumOf(charges, 'of') + refund, cap?.points ?? Infinity));
 }
 
-/** Whether a violation of the rule, in a test of this part, could still cost points: alone, or together with others. */
+/** Whether a violation of the rule, in a test of this part, could cost points if it were the only further one. */
 export function isAtStake(parts: readonly PartResult[], partId: string, rule: Pick<Rule, 'id' | 'class'>): boolean {
   const place = parts.findIndex(({ id }) => id === partId);
   const part = parts[place];
@@ -137,6 +137,7 @@ export function isAtStake(parts: readonly PartResult[], partId: string, rule: Pi
   const scored = own ?? earlier.flatMap(({ properties }) => properties).find(isRule);
   if (scored === undefined || scored.of === 0) return false;
   if (rule.class === 'safety' && !isInherited(part.cap)) return true;
+  if (part.cap !== null && pointsOf({ ...part, cap: null }) - scored.of >= part.cap.points) return false;
   if (rule.class === 'liveness' && part.refund !== undefined) return true;
   return own === undefined ? !paidIn([...earlier, part]).some(isRule) : own.points > 0;
 }

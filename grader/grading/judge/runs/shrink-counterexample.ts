@@ -30,7 +30,7 @@ import { diagnosisOf, hasSameSchedule } from './unusual-values.ts';
 
 /** The maximum number of replays for one failing run. */
 export const REPLAYS_MAX = 400;
-/** The maximum number of events in all those replays: about half a second's worth, and more for a named test or a walk. */
+/** The maximum number of events in all those replays: half a second's worth, and more for a named test or a walk. */
 const budgets = { usual: 20_000, named: 60_000 };
 /** The guest runs ahead of the judge, which wastes too much if the candidates have more events than this. */
 const BATCHED_MAX = 100;
