@@ -6,7 +6,7 @@ import type { Asked } from '../api.ts';
 import { limitFailure, nodeErrorFailure, ruleFailure, type TestFailure } from '../kinds/test-failure.ts';
 import { notEstablished, passed, violated, worstOf } from '../verdict.ts';
 import { type Examiner, withExtraRuns } from './extra-runs.ts';
-import type { LabJob } from './lab-job.ts';
+import { harmBatch, type LabJob } from './lab-job.ts';
 import { type JudgedTest, scoreParts } from './score.ts';
 
 const examine = (own: Map<string, JudgedTest>, job: LabJob, suite: Suite, batchOf: Examiner['batchOf']) =>
@@ -62,7 +62,7 @@ describe('in a made-up lab', () => {
   });
 
   test('the points are the same whichever storm first sees a rare bug, under whichever rule', () => {
-    const bug = { a3: [seen(safe)], a5: [seen(live)], b2: [seen(tidy)], b8: [seen(safe)] };
+    const bug = { a2: [seen(safe)], a1: [seen(live)], b2: [seen(tidy)], b8: [seen(safe)] };
     const first = fc.tuple(fc.subarray([seen(safe), seen(live)]), fc.subarray([seen(safe), seen(tidy)]));
     fc.assert(
       fc.property(first, ([a, b]) => {
@@ -74,6 +74,46 @@ describe('in a made-up lab', () => {
 
   test('only storms that run the same code get them, and runs that find nothing cost nothing', () => {
     expect(grade({ b: [seen(tidy)] })).toMatchObject({ points: [20, 38, 40], searched: ['a', 'b'] });
+  });
+
+  test('only the first batches look for other rules, but all look for one that has been violated', () => {
+    expect(grade({ b: [seen(tidy)] }).batches).toEqual(['a1', 'a2', 'b1', 'b2']);
+    expect(grade({ b: [seen(tidy)], b2: [seen(live)], a8: [seen(live)] }).points).toEqual([10, 20, 40]);
+  });
+
+  describe('the search for harm', () => {
+    const harm = { ...seen({ ...live, class: 'safety', isGuarantee: true }), afterSteps: ['safe'] };
+    const doubtful = seen({ ...safe, capsOnlyWithHarm: true });
+    function search(failures: { readonly [storm: string]: TestFailure[] }, found: TestFailure[]) {
+      const searched: string[] = [];
+      const own = new Map(storms.map((storm) => [storm.id, judgedOf(storm, failures[storm.id])]));
+      const { judged, harmSearchRuns } = withExtraRuns(own, job, suite, {
+        batchOf: (storm) => judgedOf(storm),
+        harmIn(part) {
+          searched.push(part);
+          return { ...judgedOf(storms.find((it) => it.part === part) as Storm, found), batch: harmBatch(part) };
+        },
+      });
+      const caps = scoreParts(job.manifest, storms, [...judged.values()]).map(({ cap }) => cap?.harm);
+      return { searched, harmSearchRuns, caps };
+    }
+
+    test('follows a violated step, once, and not in a part that builds on a capped one', () => {
+      const failures = { a: [seen(safe)], b: [seen(safe)] };
+      expect(search(failures, [])).toEqual({ searched: ['A'], harmSearchRuns: SEEDS, caps: [null, null, undefined] });
+      expect(search(failures, [harm]).caps).toEqual(['live', 'live', undefined]);
+    });
+
+    test('is not needed for other failures, nor if a test has shown the harm among the own nodes', () => {
+      expect(search({ a: [seen(live)] }, []).searched).toEqual([]);
+      expect(search({ a: [seen(safe), harm] }, []).searched).toEqual([]);
+      expect(search({ a: [seen(safe), { ...harm, hasOurPeers: true }] }, []).searched).toEqual(['A']);
+    });
+
+    test('decides the cap of a step that caps only with harm', () => {
+      const capsAfter = (found: TestFailure[]) => search({ c: [doubtful] }, found).caps[2];
+      expect([capsAfter([]), capsAfter([harm])]).toEqual([undefined, 'live']);
+    });
   });
 
   test('they end when no violation could change the points', () => {
@@ -113,7 +153,7 @@ describe('in a made-up lab', () => {
 
   test('a rare exception does not hide a safety violation in the same storm', () => {
     const exception = { ...nodeErrorFailure({ kind: 'threw', text: '' }), length: 1 };
-    expect(grade({ a: [exception], a3: [seen(safe)] }).points).toEqual([10, 20, 40]);
+    expect(grade({ a: [exception], a2: [seen(safe)] }).points).toEqual([10, 20, 40]);
   });
 
   test('a result counts the extra runs, and has the seed of its most serious failure', () => {
@@ -176,7 +216,7 @@ describe('in a made-up lab', () => {
       const judged = examine(own, job, { ...suite, public: tests }, (storm) => judgedOf(storm));
       return (judged.get('a')?.result.runs.extra ?? 0) / SEEDS;
     };
-    expect([batchesIf(false), batchesIf(true)]).toEqual([8, 0]);
+    expect([batchesIf(false), batchesIf(true)]).toEqual([2, 0]);
   });
 
   test("only storms count towards a part's runs, and a rare failure that a liberty explains causes none", () => {

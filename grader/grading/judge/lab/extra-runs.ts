@@ -1,10 +1,15 @@
 /**
- * Looks harder at a program that has failed, so that its points follow from its bug and not from its seeds.
+ * Examines a program that has failed. One invariant says when:
  *
- * A bug that one run in a hundred exposes is seen by some storms and missed by others, and that would decide which
- * parts are capped. So the storms that run the same code, and could still change the points, get more batches of runs.
- * These have the same seeds for everybody. Two course keys then give different points only if one key's few runs find
- * something that all of the extra runs miss. The seeds need not be secret, because only their failures count.
+ * > A further run is made only if a failure has been seen in the code that it runs, and its result could change the
+ * > points or show the harm behind a cap. Its seed is the same for everybody, and only its failures count.
+ *
+ * A bug that one run in a hundred exposes is seen by some storms and missed by others, so without these runs the course
+ * key would decide which parts are capped. There are three kinds, from the most directed to the least:
+ *
+ * - A safety violation starts a search for its harm (`runs/search-harm.ts`).
+ * - A rule that is violated somewhere is looked for in the other storms that judge it, in all batches of extra runs.
+ * - A rare failure may be a symptom of any bug, so every storm of that code gets the first few batches.
  */
 import { givenFiles } from '../../course/manifest.ts';
 import { filesOf, type Storm, type Suite, type Test } from '../../course/suite.ts';
@@ -19,6 +24,9 @@ import { withWaiting } from './stand-ins.ts';
 
 /** A failure is common if this share of its part's storm runs have it, or have another that is at least as serious. */
 const COMMON_SHARE = 1 / 5;
+
+/** How many batches look for symptoms that have not been seen yet. The first has the seeds of a local run. */
+const BLIND_BATCHES = 3;
 
 /** A failure that is a reason for extra runs. */
 interface Trigger extends Pick<TestFailure, 'id' | 'verdict'> {
@@ -41,45 +49,52 @@ export function withExtraRuns(
   suite: Suite,
   { batchOf, harmIn }: Examiner,
 ): { readonly judged: ReadonlyMap<string, JudgedTest>; readonly harmSearchRuns: number } {
-  const examined = { judged: new Map(given), harmSearchRuns: 0 };
+  const judged = new Map(given);
   const batches = extraBatchesOf(job);
-  if (batches.length === 0 || [...given.values()].some(isStopped)) return examined;
+  if (batches.length === 0 || [...given.values()].some(isStopped)) return { judged, harmSearchRuns: 0 };
   const tests = wantedTests(job, suite);
-  const score = () => {
-    const counted = withWaiting(examined.judged, job, suite);
-    return { counted, parts: scoreParts(job.manifest, tests, [...counted.values()]) };
+  const assess = () => {
+    const counted = withWaiting(judged, job, suite);
+    const parts = scoreParts(job.manifest, tests, [...counted.values()]);
+    return { counted, parts, triggers: parts.flatMap((part) => triggersIn(part, tests, counted, job)) };
   };
-  let current = score();
-  const triggers = current.parts.flatMap((part) => triggersIn(part, tests, current.counted, job));
-
-  /** Returns false if the program had to be stopped. */
-  const add = (extra: JudgedTest): boolean => {
-    const { id } = extra.result;
-    const before = current.counted.get(id);
-    if (before === undefined) return true;
-    const after = withBatch(before, extra);
-    examined.judged.set(id, after);
-    if (extra.failures.length > 0) current = score();
-    else current.counted.set(id, after); // the points are the same, but the next batch adds to these runs
-    return !isStopped(extra);
-  };
+  let current = assess();
 
   // Earlier parts go first, because a rule that they pay for is no longer at stake in the later ones.
-  for (const { id: part } of job.manifest.parts) {
-    const storms = tests.filter((test): test is Storm => test.kind === 'storm' && test.part === part);
-    for (const batch of batches) {
-      for (const storm of storms) {
-        const before = current.counted.get(storm.id);
-        if (before === undefined || !canContinue(before)) continue;
-        if (isInDoubt(storm, triggers, current.parts, job) && !add(batchOf(storm, batch))) return examined;
-      }
+  const pending = new Set(
+    job.manifest.parts.flatMap(({ id }) => {
+      const storms = tests.filter((test): test is Storm => test.kind === 'storm' && test.part === id);
+      return batches.flatMap((batch) => storms.map((storm) => ({ storm, batch })));
+    }),
+  );
+  const searched = new Set<string>();
+  let harmSearchRuns = 0;
+
+  /** A finding can put at stake what was not before, so each call starts from the first part again. */
+  function next(): JudgedTest | undefined {
+    const { counted, parts, triggers } = current;
+    for (const it of pending) {
+      if (!canContinue(counted.get(it.storm.id)) || !isInDoubt(it, triggers, parts, job)) continue;
+      pending.delete(it);
+      return batchOf(it.storm, it.batch);
     }
-    const scored = current.parts.find(({ id }) => id === part);
-    const harm = scored && lacksHarm(scored, [...current.counted.values()]) ? harmIn(part) : undefined;
-    examined.harmSearchRuns += harm?.result.runs.tried ?? 0;
-    if (harm !== undefined && !add(harm)) return examined;
+    for (const part of parts.filter((it) => !searched.has(it.id) && lacksHarm(it, [...counted.values()]))) {
+      searched.add(part.id);
+      const harm = harmIn(part.id);
+      harmSearchRuns += harm?.result.runs.tried ?? 0;
+      if (harm !== undefined) return harm;
+    }
+    return undefined;
   }
-  return examined;
+
+  for (let extra = next(); extra !== undefined; extra = next()) {
+    const { id } = extra.result;
+    const after = withBatch(judged.get(id) as JudgedTest, extra); // it is one of the wanted tests
+    judged.set(id, after);
+    if (isStopped(extra)) break;
+    if (extra.failures.length > 0) current = assess();
+  }
+  return { judged, harmSearchRuns };
 }
 
 /** Every further stop would take as long as the watchdog waits. */
@@ -88,26 +103,29 @@ const isStopped = ({ result }: JudgedTest): boolean => result.verdict === 'stopp
 const isTodo = ({ verdict }: TestFailure): boolean => verdict === 'todo';
 
 /** Not after a Todo, an endless run or a flood, which also end a storm's own runs. */
-const canContinue = ({ result, failures }: JudgedTest): boolean =>
-  result.runs.tried > 0 &&
-  !result.isFlooded &&
-  failures.every(({ verdict }) => verdict === 'violated' || verdict === 'threw');
+const canContinue = (storm: JudgedTest | undefined): boolean =>
+  storm !== undefined &&
+  storm.result.runs.tried > 0 &&
+  !storm.result.isFlooded &&
+  storm.failures.every(({ verdict }) => verdict === 'violated' || verdict === 'threw');
 
 const studentFilesOf = (test: Test, { manifest, imports }: LabJob): string[] =>
   withImported(filesOf(test), imports).filter((file) => !givenFiles(manifest).includes(file));
 
-/**
- * Whether more runs of the storm could change the points. A rare failure may be a symptom of any bug in the code that
- * it ran. What a common one does is known, except for whether it happens in other parts too.
- */
-function isInDoubt(storm: Storm, triggers: readonly Trigger[], parts: readonly PartResult[], job: LabJob): boolean {
+/** Whether this batch of the storm could change the points. */
+function isInDoubt(
+  { storm, batch }: { readonly storm: Storm; readonly batch: number },
+  triggers: readonly Trigger[],
+  parts: readonly PartResult[],
+  job: LabJob,
+): boolean {
   const files = studentFilesOf(storm, job);
   const related = triggers.filter((it) => it.files.some((file) => files.includes(file)));
   const isUncapped = parts.some(({ id, cap }) => id === storm.part && cap === null);
   if (isUncapped && related.some(({ verdict }) => verdict === 'threw')) return true;
-  return storm.properties.some(
-    (rule) => related.some(({ id, isRare }) => isRare || id === rule.id) && isAtStake(parts, storm.part, rule),
-  );
+  const isBlind = batch < BLIND_BATCHES && related.some(({ isRare }) => isRare);
+  const suspects = storm.properties.filter((rule) => isBlind || related.some(({ id }) => id === rule.id));
+  return suspects.some((rule) => isAtStake(parts, storm.part, rule));
 }
 
 /** A program that leaves out a bonus part need not reach a Todo, because it may ignore an option or a request. */
