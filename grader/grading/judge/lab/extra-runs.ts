@@ -19,7 +19,7 @@ import { onOneRule, type RuleVerdict, worstOf } from '../verdict.ts';
 import { lacksHarm } from './harm.ts';
 import { runsOf, wantedTests } from './judge-tests.ts';
 import { extraBatchesOf, isHarmBatch, type LabJob, withImported } from './lab-job.ts';
-import { hasEndlessRun, isAtStake, type JudgedTest, scoreParts } from './score.ts';
+import { absorbs, hasEndlessRun, isAtStake, type JudgedTest, scoreParts } from './score.ts';
 import { withWaiting } from './stand-ins.ts';
 
 /** A failure is common if this share of its part's storm runs have it, or have another that is at least as serious. */
@@ -121,11 +121,15 @@ function isInDoubt(
 ): boolean {
   const files = studentFilesOf(storm, job);
   const related = triggers.filter((it) => it.files.some((file) => files.includes(file)));
+  if (related.length === 0) return false;
   const isUncapped = parts.some(({ id, cap }) => id === storm.part && cap === null);
   if (isUncapped && related.some(({ verdict }) => verdict === 'threw')) return true;
+  const atStake = storm.properties.filter((rule) => isAtStake(parts, storm.part, rule));
+  const seen = atStake.filter((rule) => related.some(({ id }) => id === rule.id));
   const isBlind = batch < BLIND_BATCHES && related.some(({ isRare }) => isRare);
-  const suspects = storm.properties.filter((rule) => isBlind || related.some(({ id }) => id === rule.id));
-  return suspects.some((rule) => isAtStake(parts, storm.part, rule));
+  // It may violate all the rules that have failed elsewhere, and in a blind batch one more.
+  const outcomes = [seen, ...(isBlind ? atStake.map((rule) => [...seen, rule]) : [])];
+  return outcomes.some((rules) => rules.length > 0 && !absorbs(parts, storm.part, rules));
 }
 
 /** A program that leaves out a bonus part need not reach a Todo, because it may ignore an option or a request. */

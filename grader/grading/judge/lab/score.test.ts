@@ -16,7 +16,7 @@ import {
   withError,
   worstOf,
 } from '../verdict.ts';
-import { hasEndlessRun, isAtStake, isOpen, type JudgedTest, openPoints, scoreParts, totals } from './score.ts';
+import { absorbs, hasEndlessRun, isAtStake, isOpen, type JudgedTest, openPoints, scoreParts, totals } from './score.ts';
 
 const parts = [
   { id: 'A', points: { vote: 6, elect: 20, status: 4, style: 0 } },
@@ -470,7 +470,7 @@ test('open points are those that only lack evidence, as far as the caps allow', 
 test.each<[string, Findings, string[]]>([
   ['A', {}, ['vote', 'elect', 'status']],
   ['A', { a1: { vote: todo, elect: todo } }, ['vote', 'status']],
-  ['A', { a1: { vote: wrong } }, ['elect']], // without `status`, the part is still above its cap
+  ['A', { a1: { vote: wrong } }, ['elect', 'status']],
   ['B', { a1: { elect: wrong }, b: { status: wrong } }, ['vote', 'commit']],
   ['unscored', {}, []],
 ])('in part %s, after %j, %j are at stake', (part, findings, expected) => {
@@ -478,7 +478,17 @@ test.each<[string, Findings, string[]]>([
   expect([...ofA, 'commit'].filter((id) => isAtStake(scored, part, ruleOf(id) as Rule))).toEqual(expected);
 });
 
-test('a violation of a rule that is not at stake costs no points', () => {
+test.each<[Findings, string[], boolean]>([
+  [{}, ['status'], false],
+  [{ a1: { vote: wrong } }, ['status'], true],
+  [{ a1: { vote: wrong } }, ['status', 'elect'], false],
+  [{ a1: { elect: threw } }, ['status'], true],
+  [{ a1: { elect: threw } }, ['vote'], false],
+])('after %j, the cap of part A absorbs violations of %j: %j', (findings, ids, expected) => {
+  expect(absorbs(score(findings), 'A', ids.map(ruleOf) as Rule[])).toBe(expected);
+});
+
+test('violations of rules that are not at stake change no points', () => {
   const pairs = suite.flatMap((test) => rulesOf(test).map((rule) => ({ test, rule })));
   const some = fc.subarray(pairs);
   const scoreWith = (found: typeof pairs) => {
@@ -487,11 +497,11 @@ test('a violation of a rule that is not at stake costs no points', () => {
     return score(findings);
   };
   fc.assert(
-    fc.property(some, fc.constantFrom(...pairs), (found, later) => {
+    fc.property(some, some, (found, later) => {
       const before = scoreWith(found);
-      fc.pre(!isAtStake(before, later.test.part, later.rule));
-      const after = scoreWith([...found, later]);
-      for (const [place, { points }] of before.entries()) expect(after[place]?.points).toBeGreaterThanOrEqual(points);
+      const atStake = later.filter(({ test, rule }) => isAtStake(before, test.part, rule));
+      const pointsWith = (more: typeof pairs) => scoreWith([...found, ...more]).map(({ points }) => points);
+      expect(pointsWith(atStake)).toEqual(pointsWith(later));
     }),
   );
 });

@@ -126,7 +126,7 @@ export function pointsOf(
   return Math.max(0, Math.min(earned - sumOf(charges, 'of') + refund, cap?.points ?? Infinity));
 }
 
-/** Whether a violation of the rule, in a test of this part, could cost points if it were the only further one. */
+/** Whether a violation of the rule, in a test of this part, could still cost points: alone, or together with others. */
 export function isAtStake(parts: readonly PartResult[], partId: string, rule: Pick<Rule, 'id' | 'class'>): boolean {
   const place = parts.findIndex(({ id }) => id === partId);
   const part = parts[place];
@@ -137,9 +137,24 @@ export function isAtStake(parts: readonly PartResult[], partId: string, rule: Pi
   const scored = own ?? earlier.flatMap(({ properties }) => properties).find(isRule);
   if (scored === undefined || scored.of === 0) return false;
   if (rule.class === 'safety' && !isInherited(part.cap)) return true;
-  if (part.cap !== null && pointsOf({ ...part, cap: null }) - scored.of >= part.cap.points) return false;
   if (rule.class === 'liveness' && part.refund !== undefined) return true;
   return own === undefined ? !paidIn([...earlier, part]).some(isRule) : own.points > 0;
+}
+
+/**
+ * Whether a part's cap takes so much that violations of all these rules together would cost nothing more. A safety
+ * violation may still matter to the later parts, unless they inherit this cap.
+ */
+export function absorbs(parts: readonly PartResult[], partId: string, rules: readonly Pick<Rule, 'id' | 'class'>[]) {
+  const part = parts.find(({ id }) => id === partId);
+  if (!part?.cap || (!isInherited(part.cap) && rules.some((rule) => rule.class === 'safety'))) return false;
+  const scored = [part, ...parts].flatMap(({ properties }) => properties);
+  const ids = new Set(rules.map(({ id }) => id));
+  const cost = sumOf(
+    [...ids].flatMap((id) => scored.find((it) => it.id === id) ?? []),
+    'of',
+  );
+  return pointsOf({ ...part, cap: null }) - cost >= part.cap.points;
 }
 
 /** The most that a part with `of` points can earn after a safety violation. */
