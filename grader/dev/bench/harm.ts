@@ -16,7 +16,7 @@ import type { Benchmark } from './timing.ts';
  */
 async function showsHarm(lab: string, id: string, part: string): Promise<boolean> {
   const source = { kind: 'variant', id } as const;
-  if ((await harmIn(lab, source, part)) !== undefined) return true;
+  if ((await harmIn(lab, source, part)).found !== undefined) return true;
   const outcome = await gradeLocally({ lab, program: readProgram(lab, source), part, firstSeed: 1, show: 'none' });
   return outcome.kind === 'graded' && outcome.report.parts.some(({ cap }) => cap?.harm);
 }

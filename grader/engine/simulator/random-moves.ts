@@ -27,6 +27,22 @@ const mixtures = {
   wait: [0.02, 0.1, 0.3],
 } as const;
 
+/** The probabilities that all walks share. */
+const usual = {
+  /** At first: the node that has just acted crashes; the side changes. */
+  crashAtFirst: 0.4,
+  regroupAtFirst: 0.7,
+  /** A side has a bare majority of a role's nodes. */
+  majority: 0.6,
+  /** A crash waits for a handler; otherwise another one interrupts the boot. */
+  inHandler: 0.4,
+  inBoot: 0.2,
+  /** A client acts when no message is due. */
+  requestWhenIdle: 0.4,
+  /** The oldest message or the earliest timer is next, and not just any. */
+  inOrder: 0.5,
+} as const;
+
 /** An old message is one of the latest this many. */
 const OLD_MAX = 100;
 
@@ -61,9 +77,9 @@ export class RandomAdversary {
     this.noteNewMessages();
     // A walk often starts at a violated step, and many of those do harm only if the node then forgets something.
     const latest = this.messages.at(-1)?.sent.from;
-    if (latest !== undefined && this.happens(0.4)) yield* this.crash(latest, false);
+    if (latest !== undefined && this.happens(usual.crashAtFirst)) yield* this.crash(latest, false);
     this.side = new Set(world.states.filter(({ paused }) => !paused));
-    if (this.happens(0.7)) yield* this.regroup();
+    if (this.happens(usual.regroupAtFirst)) yield* this.regroup();
     for (;;) {
       yield this.nextMove();
       const isNews = this.noteNewMessages();
@@ -90,7 +106,7 @@ export class RandomAdversary {
     if (!this.happens(chances.keep)) this.inFlight = [];
     const pauses = this.faults.includes('pause') && this.happens(chances.pause);
     for (const node of world.states) {
-      if (this.happens(chances.crash)) yield* this.crash(node, this.happens(0.4));
+      if (this.happens(chances.crash)) yield* this.crash(node, this.happens(usual.inHandler));
       const isPaused = pauses && !this.side.has(node);
       if (isPaused !== node.paused) yield { kind: isPaused ? 'pause' : 'resume', node: node.id };
     }
@@ -98,7 +114,9 @@ export class RandomAdversary {
 
   /** A bare majority of the nodes, or any number but 0. */
   private some(nodes: readonly NodeState[]): NodeState[] {
-    const count = this.happens(0.6) ? Math.floor(nodes.length / 2) + 1 : 1 + Math.floor(this.chance() * nodes.length);
+    const count = this.happens(usual.majority)
+      ? Math.floor(nodes.length / 2) + 1
+      : 1 + Math.floor(this.chance() * nodes.length);
     const left = [...nodes];
     return Array.from({ length: count }).flatMap(() => left.splice(Math.floor(this.chance() * left.length), 1));
   }
@@ -106,7 +124,8 @@ export class RandomAdversary {
   private *crash({ id }: NodeState, isInHandler: boolean): Generator<WalkMove> {
     if (!this.faults.includes('crash')) return;
     if (!isInHandler) yield { kind: 'crash', node: id };
-    if (isInHandler || this.happens(0.2)) yield { kind: 'crash', node: id, u: Math.floor(this.chance() * 16) / 16 };
+    if (isInHandler || this.happens(usual.inBoot))
+      yield { kind: 'crash', node: id, u: Math.floor(this.chance() * 16) / 16 };
   }
 
   private nextMove(): WalkMove {
@@ -116,8 +135,8 @@ export class RandomAdversary {
       if (old !== undefined) return old.delivery;
     }
     const due = this.inFlight.filter(({ sent }) => side.has(sent.from) && side.has(sent.to));
-    if (this.happens(due.length > 0 ? chances.request : 0.4)) return { kind: 'request' };
-    const message = this.happens(0.5) ? due[0] : this.pick(due);
+    if (this.happens(due.length > 0 ? chances.request : usual.requestWhenIdle)) return { kind: 'request' };
+    const message = this.happens(usual.inOrder) ? due[0] : this.pick(due);
     if (message === undefined || this.happens(chances.wait)) return this.wait();
     this.inFlight.splice(this.inFlight.indexOf(message), 1);
     return message.delivery;
@@ -127,7 +146,7 @@ export class RandomAdversary {
   private wait(): WalkMove {
     const earliest = (timers: Iterable<Entry>) => [...timers].sort((a, b) => a.time - b.time)[0];
     const timers = [...this.side].flatMap((node) => earliest(node.timers.values()) ?? []);
-    const timer = this.happens(0.5) ? earliest(timers) : this.pick(timers);
+    const timer = this.happens(usual.inOrder) ? earliest(timers) : this.pick(timers);
     const node = this.world.nodes[timer?.node ?? -1];
     return node === undefined ? { kind: 'request' } : { kind: 'wait', node, timer: String(timer?.subject) };
   }

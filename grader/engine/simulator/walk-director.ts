@@ -45,6 +45,8 @@ export class WalkDirector implements Director {
   /** Directs the run until the adversary takes over. */
   private readonly script: Director | undefined;
   private readonly byName = new Map<string, WalkMessage>();
+  /** By the name of the first message of its kind: how many there are. */
+  private readonly counts = new Map<string, number>();
   private readonly byRef = new Map<Ref, WalkMessage>();
   private readonly moves = this.allMoves();
   /** The number of the current move; 0 before the first. */
@@ -79,8 +81,9 @@ export class WalkDirector implements Director {
   sent(sent: Sent, fact: Facts['send']): 'held' | 'sent' | undefined {
     const { from, to, type } = sent;
     if (from === to) return this.activeScript?.sent(sent, fact);
-    const delivery = { kind: 'deliver' as const, from: from.id, node: to.id, type, sentIn: this.number, nth: 1 };
-    while (this.byName.has(nameOf(delivery))) delivery.nth++;
+    const first = { kind: 'deliver', from: from.id, node: to.id, type, sentIn: this.number, nth: 1 } as const;
+    const delivery = { ...first, nth: (this.counts.get(nameOf(first)) ?? 0) + 1 };
+    this.counts.set(nameOf(first), delivery.nth);
     const due = this.world.now + this.world.network.usualDelayOf(sent);
     const message = { sent, ref: fact.ref, delivery, due, hasArrived: false };
     this.messages.push(message);

@@ -62,6 +62,10 @@ export function withoutRemarks<T extends Test>(test: T, manifest: Pick<Manifest,
 export const withOnly = <T extends Test>(test: T, ruleId: string | null): T =>
   'properties' in test ? { ...test, properties: test.properties.filter(({ id }) => id === ruleId) } : test;
 
+/** For a run that shows harm. A step may have the same id as the guarantee, and must not end the run first. */
+export const withOnlyGuarantees = <T extends Test>(test: T): T =>
+  'properties' in test ? { ...test, properties: test.properties.filter(({ isGuarantee }) => isGuarantee) } : test;
+
 /** The ids of the parts that this part builds on, directly or indirectly, in the order of the manifest. */
 export function basesOf(partId: string, { parts }: Pick<Manifest, 'parts'>): string[] {
   const place = parts.findIndex(({ id }) => id === partId);

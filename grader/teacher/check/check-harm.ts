@@ -6,7 +6,7 @@ import { boundsOf } from '../../grading/course/make-world.ts';
 import { allTests } from '../../grading/course/suite.ts';
 import { harmSearchOf } from '../../grading/judge/lab/harm.ts';
 import type { GradeReport } from '../../grading/judge/report.ts';
-import { type HarmFound, searchHarm } from '../../grading/judge/runs/search-harm.ts';
+import { type HarmFound, type HarmSearch, searchHarm } from '../../grading/judge/runs/search-harm.ts';
 import { prepareLocally } from '../../grading/judge/workers/grade-locally.ts';
 import { type ProgramSource, readProgram } from '../../grading/loader/read-program.ts';
 import type { Alternative } from '../../grading/loader/variants.ts';
@@ -15,17 +15,16 @@ import { type Caught, type LabCheck, sourceOf } from './lab-check.ts';
 /** A search that finds nothing takes seconds, so only `check --full` gives correct programs the whole budget. */
 const SAMPLE_EVENTS = 60_000;
 
-/** What the search finds for a part of one of the course's own programs. `eventsMax`: default as in a grading. */
+/** Searches a part of one of the course's own programs. No runs are made if the part has no suitable world. */
 export async function harmIn(
   lab: string,
   source: ProgramSource,
   part: string,
-  eventsMax?: number,
-): Promise<HarmFound | undefined> {
+  how: Pick<HarmSearch, 'eventsMax' | 'forksAnywhere'> = {},
+): Promise<ReturnType<typeof searchHarm>> {
   const { job, suite, session } = await prepareLocally({ lab, program: readProgram(lab, source) });
-  const search = harmSearchOf(part, job.manifest, allTests(suite));
-  const limits = { bounds: boundsOf(job.manifest), eventsMax, onRun: () => {} };
-  return search && searchHarm({ ...search, ...limits }, session.runner()).found;
+  const search = harmSearchOf(part, job.manifest, allTests(suite)) ?? { tests: [], faults: [] };
+  return searchHarm({ ...search, ...how, bounds: boundsOf(job.manifest), onRun: () => {} }, session.runner());
 }
 
 const describe = ({ test, failure }: HarmFound): string => `${failure.id} in ${test.id}. ${failure.because}`;
@@ -37,11 +36,13 @@ export async function checkHarm(check: LabCheck, alternatives: readonly Alternat
   const others = isFull ? alternatives.map(({ id }): ProgramSource => ({ kind: 'alternative', id })) : [];
   for (const source of [{ kind: 'solution' } as const, ...others])
     for (const { id } of manifest.parts.filter(({ harmSearch }) => harmSearch !== undefined)) {
-      const found = await harmIn(manifest.id, source, id, isFull ? undefined : SAMPLE_EVENTS);
-      const name = 'id' in source ? `alternative ${source.id}` : 'solution';
-      const advice = 'Does the part allow all that "harmSearch" in lab.json does?';
-      const result = found === undefined ? 'no harm' : `${describe(found)} ${advice}`;
-      say(found === undefined, `${name}: in part ${id}, the search finds ${result}`);
+      const how = { eventsMax: isFull ? undefined : SAMPLE_EVENTS, forksAnywhere: true };
+      const { found, runs } = await harmIn(manifest.id, source, id, how);
+      const name = `${'id' in source ? `alternative ${source.id}` : 'solution'}, part ${id}`;
+      if (runs === 0)
+        say(false, `${name}: no test has a guarantee and a world of 3 to 10 own nodes, as "harmSearch" needs`);
+      else if (found === undefined) say(true, `${name}: no harm in ${runs} random walks`);
+      else say(false, `${name}: a walk violates ${describe(found)} Does the part allow what its "harmSearch" does?`);
     }
   for (const it of caught) await checkUncapped(check, it);
 }
@@ -54,11 +55,8 @@ async function checkUncapped({ manifest, grade, say }: LabCheck, { variant, repo
   if (typeof report === 'string') return say(false, `variant ${id}: ${report}`);
   if (isCapped(report)) return say(!isSafe, `variant ${id}: it is capped${isSafe ? ', but marked "Safe."' : ''}`);
   const part = report.parts.find(({ uncappedSteps }) => uncappedSteps?.length);
-  const found = part && (await harmIn(manifest.id, sourceOf(variant), part.id));
+  const found = part && (await harmIn(manifest.id, sourceOf(variant), part.id)).found;
   if (found !== undefined)
     return say(!isSafe, `variant ${id}: ${isSafe ? 'it is marked "Safe.", but ' : ''}it violates ${describe(found)}`);
-  say(
-    isSafe,
-    `variant ${id}: the search finds no harm, so it is not capped${isSafe ? '' : '. If it is safe, say "Safe."'}`,
-  );
+  say(isSafe, `variant ${id}: no run shows harm, so it is not capped${isSafe ? '' : '. If it is safe, say "Safe."'}`);
 }

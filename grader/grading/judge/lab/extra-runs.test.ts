@@ -82,7 +82,7 @@ describe('in a made-up lab', () => {
   });
 
   describe('the search for harm', () => {
-    const harm = { ...seen({ ...live, class: 'safety', isGuarantee: true }), afterSteps: ['safe'] };
+    const harm = { ...seen({ ...safe, isGuarantee: true }), afterSteps: ['safe'] };
     const doubtful = seen({ ...safe, capsOnlyWithHarm: true });
     function search(failures: { readonly [storm: string]: TestFailure[] }, found: TestFailure[]) {
       const searched: string[] = [];
@@ -101,7 +101,7 @@ describe('in a made-up lab', () => {
     test('follows a violated step, once, and not in a part that builds on a capped one', () => {
       const failures = { a: [seen(safe)], b: [seen(safe)] };
       expect(search(failures, [])).toEqual({ searched: ['A'], harmSearchRuns: SEEDS, caps: [null, null, undefined] });
-      expect(search(failures, [harm]).caps).toEqual(['live', 'live', undefined]);
+      expect(search(failures, [harm]).caps).toEqual(['safe', 'safe', undefined]);
     });
 
     test('is not needed for other failures, nor if a test has shown the harm among the own nodes', () => {
@@ -110,9 +110,16 @@ describe('in a made-up lab', () => {
       expect(search({ a: [seen(safe), { ...harm, hasOurPeers: true }] }, []).searched).toEqual(['A']);
     });
 
+    test("a later part's harm does not cap a step that caps only with harm", () => {
+      expect(search({ a: [doubtful], b: [doubtful, harm] }, [])).toMatchObject({
+        searched: ['A'],
+        caps: [undefined, 'safe', undefined],
+      });
+    });
+
     test('decides the cap of a step that caps only with harm', () => {
       const capsAfter = (found: TestFailure[]) => search({ c: [doubtful] }, found).caps[2];
-      expect([capsAfter([]), capsAfter([harm])]).toEqual([undefined, 'live']);
+      expect([capsAfter([]), capsAfter([harm])]).toEqual([undefined, 'safe']);
     });
   });
 

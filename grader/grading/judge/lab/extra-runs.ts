@@ -16,7 +16,7 @@ import { filesOf, type Storm, type Suite, type Test } from '../../course/suite.t
 import { failingSeedOf, severityOf, type TestFailure } from '../kinds/test-failure.ts';
 import type { PartResult } from '../report.ts';
 import { onOneRule, type RuleVerdict, worstOf } from '../verdict.ts';
-import { lacksHarm } from './harm.ts';
+import { hostOf, lacksHarm } from './harm.ts';
 import { runsOf, wantedTests } from './judge-tests.ts';
 import { extraBatchesOf, isHarmBatch, type LabJob, withImported } from './lab-job.ts';
 import { absorbs, hasEndlessRun, isAtStake, type JudgedTest, scoreParts } from './score.ts';
@@ -78,7 +78,9 @@ export function withExtraRuns(
       pending.delete(it);
       return batchOf(it.storm, it.batch);
     }
-    for (const part of parts.filter((it) => !searched.has(it.id) && lacksHarm(it, [...counted.values()]))) {
+    const results = [...counted.values()];
+    for (const part of parts.filter((it) => !searched.has(it.id) && lacksHarm(it, results))) {
+      if (isUnfinished(hostOf(part.id, job.manifest)?.id, results)) continue;
       searched.add(part.id);
       const harm = harmIn(part.id);
       harmSearchRuns += harm?.result.runs.tried ?? 0;
@@ -101,6 +103,10 @@ export function withExtraRuns(
 const isStopped = ({ result }: JudgedTest): boolean => result.verdict === 'stopped';
 
 const isTodo = ({ verdict }: TestFailure): boolean => verdict === 'todo';
+
+/** Whether a scenario of the part reaches a Todo, which would end most walks too. */
+const isUnfinished = (part: string | undefined, judged: readonly JudgedTest[]): boolean =>
+  judged.some(({ result, failures }) => result.part === part && result.kind === 'scenario' && failures.some(isTodo));
 
 /** Not after a Todo, an endless run or a flood, which also end a storm's own runs. */
 const canContinue = (storm: JudgedTest | undefined): boolean =>
@@ -125,11 +131,9 @@ function isInDoubt(
   const isUncapped = parts.some(({ id, cap }) => id === storm.part && cap === null);
   if (isUncapped && related.some(({ verdict }) => verdict === 'threw')) return true;
   const atStake = storm.properties.filter((rule) => isAtStake(parts, storm.part, rule));
+  if (batch < BLIND_BATCHES && related.some(({ isRare }) => isRare)) return atStake.length > 0;
   const seen = atStake.filter((rule) => related.some(({ id }) => id === rule.id));
-  const isBlind = batch < BLIND_BATCHES && related.some(({ isRare }) => isRare);
-  // It may violate all the rules that have failed elsewhere, and in a blind batch one more.
-  const outcomes = [seen, ...(isBlind ? atStake.map((rule) => [...seen, rule]) : [])];
-  return outcomes.some((rules) => rules.length > 0 && !absorbs(parts, storm.part, rules));
+  return seen.length > 0 && !absorbs(parts, storm.part, seen);
 }
 
 /** A program that leaves out a bonus part need not reach a Todo, because it may ignore an option or a request. */

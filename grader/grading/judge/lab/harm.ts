@@ -7,34 +7,37 @@ import { isStep, showsHarmOf } from '../kinds/test-failure.ts';
 import type { PartResult } from '../report.ts';
 import type { HarmSearch } from '../runs/search-harm.ts';
 import type { Occurrence, Occurrences } from './importance.ts';
-import type { JudgedTest } from './score.ts';
+import { indexOfPart, type JudgedTest } from './score.ts';
 
 /**
- * Whether the part violates a safety rule, and either no run shows any harm, or none shows how it follows from a
- * violated step. A part that builds on a capped one has nothing left to decide.
+ * Whether the part violates a safety rule, and none of its tests shows the harm: of a step, if it violates any. A part
+ * that builds on a capped one has nothing left to decide.
  */
 export function lacksHarm({ id, cap, properties, charges }: PartResult, judged: readonly JudgedTest[]): boolean {
   if (cap !== null && (cap.part !== id || cap.cause === 'gives-up')) return false;
   const violated = [...properties, ...charges].filter((it) => it.class === 'safety' && it.verdict === 'violated');
-  const own = judged
-    .flatMap(({ result, failures }) => (result.part === id ? failures : []))
-    .filter((failure) => violated.some((it) => it.id === failure.id && it.of > 0));
-  const wanted = own.some(isStep) ? own.filter(isStep) : own;
-  const all = judged.flatMap(({ failures }) => failures);
-  return wanted.length > 0 && !wanted.some((it) => all.some((failure) => showsHarmOf(it.id, failure)));
+  const own = judged.flatMap(({ result, failures }) => (result.part === id ? failures : []));
+  const unsafe = own.filter((failure) => violated.some((it) => it.id === failure.id && it.of > 0));
+  const wanted = unsafe.some(isStep) ? unsafe.filter(isStep) : unsafe;
+  return wanted.length > 0 && !wanted.some((it) => own.some((failure) => showsHarmOf(it.id, failure)));
 }
 
 /**
- * The worlds in which to search for a part's harm, among `tests`. They are the part's own if its manifest allows that.
- * Otherwise they are those of the next regular part that does and that runs the same files, as when only the last part
- * runs all of a program's nodes together. Undefined if there are none.
+ * The part in whose worlds to search for this part's harm: itself, or else the next regular part that allows a search,
+ * as when only the last part runs all of a program's nodes together.
  */
+export const hostOf = (part: string, manifest: Manifest) =>
+  manifest.parts
+    .slice(indexOfPart(manifest, part))
+    .find(({ id, bonus, harmSearch }) => harmSearch !== undefined && (id === part || !bonus));
+
+/** The host's storms and scenarios among `tests` that run the part's files. Undefined if there are none. */
 export function harmSearchOf(
   part: string,
   manifest: Manifest,
   tests: readonly Test[],
 ): Pick<HarmSearch, 'tests' | 'faults'> | undefined {
-  const host = manifest.parts.find(({ id, bonus, harmSearch }) => harmSearch && (id === part || (id > part && !bonus)));
+  const host = hostOf(part, manifest);
   if (host?.harmSearch === undefined) return undefined;
   const counts = (rule: AnyProperty) => rule.class === 'safety' && !isRemark(rule.id, manifest);
   const files = tests.flatMap((test) => (test.part === part ? filesOf(test) : []));

@@ -13,7 +13,7 @@ import { shareOf } from '../kinds/quick.ts';
 import type { Counterexample } from '../report.ts';
 import { type Origin, withTranscriptFields } from '../runs/counterexample.ts';
 import type { RunCache } from '../runs/run-cache.ts';
-import { searchHarm } from '../runs/search-harm.ts';
+import { type HarmSearch, searchHarm } from '../runs/search-harm.ts';
 import { leftOut, type RuleVerdict, rejected, skipped, stopped } from '../verdict.ts';
 import type { Runner } from '../workers/guest-runner.ts';
 import { onAllRuns } from './cut-short.ts';
@@ -141,9 +141,14 @@ export function judgeHarm(job: LabJob, suite: Suite, part: string, session: Grad
   if (search === undefined || first === undefined) return undefined;
   const progress = { place: wanted.findIndex(({ id }) => id === first.id), tests: wanted.length, test: first.id };
   const testJob = testJobOf(job, suite, first, session, progress);
+  let current = first;
+  const onRun: HarmSearch['onRun'] = (done, test) => {
+    current = test;
+    testJob.onRun(done);
+  };
   const runner = session.runner();
   try {
-    const { found, runs } = searchHarm({ ...search, bounds: testJob.bounds, onRun: testJob.onRun }, runner);
+    const { found, runs } = searchHarm({ ...search, bounds: testJob.bounds, onRun }, runner);
     runner.engineNotes(); // an exception in a walk is not reported
     const test = found?.test ?? first;
     return { ...harmFoundIn({ test, visibility: visibilityOf(test, suite) }, runs, found?.failure), batch };
@@ -151,8 +156,11 @@ export function judgeHarm(job: LabJob, suite: Suite, part: string, session: Grad
     checkCancelled(session);
     runner.discard();
     const ruleVerdict = stoppedBy(error);
-    if (ruleVerdict === undefined) throw mistakeInTest(first, `In the search for harm: ${errorMessage(error)}`);
-    return { ...stoppedIn(testJob, ruleVerdict), batch };
+    if (ruleVerdict === undefined) throw mistakeInTest(current, `In the search for harm: ${errorMessage(error)}`);
+    return {
+      ...stoppedIn({ ...testJob, test: current, visibility: visibilityOf(current, suite) }, ruleVerdict),
+      batch,
+    };
   }
 }
 

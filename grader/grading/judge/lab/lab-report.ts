@@ -1,6 +1,7 @@
 /** Builds the report of a lab from the results of its tests. */
 
 import { boundsOf } from '../../course/make-world.ts';
+import { withOnlyGuarantees } from '../../course/rules-of.ts';
 import { allTests, filesOf, type Suite, type Test, testsAndChecks } from '../../course/suite.ts';
 import type { EngineNote } from '../api.ts';
 import { unjudged } from '../kinds/judge-test.ts';
@@ -109,7 +110,12 @@ export function reportOf(job: LabJob, suite: Suite, judged: readonly JudgedTest[
   const failures = withHarm(recorded, groups, (harm, step) => {
     const test = wanted.find(({ id }) => id === harm.test.id);
     if (test?.kind !== 'storm' && test?.kind !== 'scenario') return undefined;
-    const withStep = { ...shrinking, test, step: withOnlyStep(test, step, wanted), isNamed: job.test === test.id };
+    const withStep = {
+      ...shrinking,
+      test: withOnlyGuarantees(test),
+      step: withOnlyStep(test, step, wanted),
+      isNamed: job.test === test.id,
+    };
     const isShrunk = checked[groups.indexOf(step)]?.counterexample !== null;
     return (isShrunk ? shrinkFailure : describeUnshrunk)(withStep, harm.failure, session.runner());
   });

@@ -213,8 +213,10 @@ function causeOfCap(
   if (inherited) return inherited;
   const unsafe = rules
     .filter((rule) => rule.class === 'safety' && isViolated(rule))
+    // If this part's tests show the harm of such a step, the violated guarantee caps the part.
+    .filter(({ id }) => !needsHarm(grading, part, id))
     .map(({ id }) => ({ rule: id, harm: harmOf(grading.judged, id)?.id ?? null }))
-    .filter(({ rule, harm }) => harm !== null || !(grading.demandsHarm || needsHarm(grading, part, rule)));
+    .filter(({ harm }) => harm !== null || !grading.demandsHarm);
   const clearest =
     unsafe.find(({ rule, harm }) => harm === rule) ??
     unsafe.find(({ harm }) => harm !== null) ??
@@ -231,8 +233,8 @@ function causeOfCap(
   return isStopped || grading.endless.includes(part) ? { cause: 'endless', part, rule: null } : undefined;
 }
 
-/** A failure that shows the harm of violating this safety rule, in a test of any part. */
-export const harmOf = (judged: readonly JudgedTest[], rule: string): TestFailure | undefined =>
+/** A failure that shows the harm of violating this safety rule. */
+const harmOf = (judged: readonly JudgedTest[], rule: string): TestFailure | undefined =>
   judged.flatMap(({ failures }) => failures).find((failure) => showsHarmOf(rule, failure));
 
 const isViolatedGuarantee = (judged: readonly JudgedTest[], rule: string): boolean =>
@@ -241,7 +243,8 @@ const isViolatedGuarantee = (judged: readonly JudgedTest[], rule: string): boole
 function uncappedStepsOf(grading: Grading, part: string, rules: readonly PropertyResult[]): string[] {
   if (grading.manifest.safetyCap === 100) return [];
   const violated = rules.filter(isViolated).map(({ id }) => id);
-  return violated.filter((id) => needsHarm(grading, part, id) && harmOf(grading.judged, id) === undefined);
+  const own = grading.judged.filter(({ result }) => result.part === part);
+  return violated.filter((id) => needsHarm(grading, part, id) && harmOf(own, id) === undefined);
 }
 
 /** Whether all violations of the rule that count against this part cap it only with harm. */

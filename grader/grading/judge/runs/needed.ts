@@ -14,7 +14,8 @@ export function withNeeded(found: Counterexample, test: WorldTest, isNamed: bool
   // A model check's path is already a shortest one. And any program waits in vain if enough events are left out.
   if (test.kind === 'model-check' || wait !== undefined || events.length <= WHOLE_MAX) return found;
   const run = savedRunOf(found);
-  const answer = run && runner.needed(test, { run, property, budget: isNamed ? budgets.named : budgets.usual });
+  const budget = isNamed ? budgets.named : budgets.usual;
+  const answer = run && runner.needed(test, { run, property, isGuarantee: found.violatedStep !== undefined, budget });
   if (!answer) return found;
   // Whatever the guest says, the numbers are those of events, in order.
   const numbers = new Set(answer);

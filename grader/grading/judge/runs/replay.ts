@@ -6,6 +6,7 @@
 import { withDetails } from '../../../engine/trace/details.ts';
 import type { Transcript } from '../../../engine/trace/transcript.ts';
 import { boundsOf } from '../../course/make-world.ts';
+import { withOnlyGuarantees } from '../../course/rules-of.ts';
 import { suiteHash } from '../../loader/hash.ts';
 import { loadManifest } from '../../loader/load-manifest.ts';
 import { loadSavedTest } from '../../loader/load-playground.ts';
@@ -25,8 +26,9 @@ export async function replayTranscript(transcript: Transcript, labs: readonly st
   const { lab } = transcript;
   if (!labs.includes(lab)) return { kind: 'unknown-lab' };
   const suite = await loadSuite(lab);
-  const test = await loadSavedTest(suite, transcript.test, transcript.property);
-  if (test === undefined) return { kind: 'unknown-test' };
+  const saved = await loadSavedTest(suite, transcript.test, transcript.property);
+  if (saved === undefined) return { kind: 'unknown-test' };
+  const test = transcript.violatedStep === undefined ? saved : withOnlyGuarantees(saved);
   const manifest = loadManifest(lab);
   const stale = suiteHash(lab) !== transcript.suiteHash;
   try {
@@ -37,12 +39,12 @@ export async function replayTranscript(transcript: Transcript, labs: readonly st
     const replayed = { judged, events: withDetails(events, transcript.details ?? []) };
     const counterexample = stagedCounterexampleOf(test, transcript.seed, replayed, manifest, suite);
     const { diagnosis, needed, violatedStep } = transcript;
-    const saved = {
+    const notes = {
       ...(diagnosis && { diagnosis }),
       ...(needed && { needed: [...needed] }),
       ...(violatedStep && { violatedStep }),
     };
-    if (counterexample !== null) return { kind: 'fails', counterexample: { ...counterexample, ...saved }, stale };
+    if (counterexample !== null) return { kind: 'fails', counterexample: { ...counterexample, ...notes }, stale };
     return { kind: 'holds', run: openedRunOf(test, transcript.seed, replayed, suite), stale };
   } catch {
     // The bytes passed their checksum, so it is the world that has changed and needs different answers.

@@ -27,8 +27,10 @@ export interface HarmSearch {
   readonly bounds: Bounds;
   /** The events of all runs together. Default: `EVENTS_MAX`. */
   readonly eventsMax?: number | undefined;
-  /** Called before each run. */
-  readonly onRun: (done: number) => void;
+  /** Forks every world at any point, instead of after a violated step. For checking that a safe program shows no harm. */
+  readonly forksAnywhere?: boolean;
+  /** Called before each run, with the test whose world it has. */
+  readonly onRun: (done: number, test: Storm | Scenario) => void;
 }
 
 export interface HarmFound {
@@ -41,8 +43,11 @@ export interface HarmFound {
 const EVENTS_MAX = 600_000;
 /** A run counts for more events than it has, because its world has to be built. Unfinished code ends many at once. */
 const surcharges = { run: 30, error: 500 } as const;
+/** A flood must not make the search slow: this many messages count as an event, and a run has at most so many. */
+const MESSAGES_PER_EVENT = 4;
+const MESSAGES_MAX = 5000;
 /** In one round. There are no forks until a scout has found a violated step. */
-const perRound = { storms: 20, walks: 40, forks: 200 } as const;
+const perRound = { storms: 20, walks: 40, forks: 200, forksPerStart: 40 } as const;
 /** How many events a scout of a scenario or a storm may have. */
 const SCOUT_EVENTS = 600;
 /** The lengths of random walks, in moves. */
@@ -82,15 +87,20 @@ export function searchHarm(search: HarmSearch, runner: Runner): { found: HarmFou
   let runs = 0;
   let runsMax = Number.POSITIVE_INFINITY;
   let events = 0;
-  for (const { world, walk, isScout } of attempts(worldsOf(search.tests), starts, search.faults, draw)) {
+  const worlds = worldsOf(search.tests);
+  const all = search.forksAnywhere
+    ? anyForks(worlds, search.faults, draw)
+    : attempts(worlds, starts, search.faults, draw);
+  for (const { world, walk, isScout } of all) {
     if (events >= (search.eventsMax ?? EVENTS_MAX) || runs >= runsMax) break;
-    search.onRun(runs++);
     const { test, seed } = world;
-    const run = { seed, choices: walkChoices(walk), eventsMax: eventsMaxOf(walk) };
+    search.onRun(runs++, test);
+    const run = { seed, choices: walkChoices(walk), eventsMax: eventsMaxOf(walk), messagesMax: MESSAGES_MAX };
     runner.begin(test, [run]);
     const judged = judgeRun(test, run, runner.next(), search.bounds, { toTheEnd: true });
     runner.end();
-    events += judged.events + (judged.ending.kind === 'node-error' ? surcharges.error : surcharges.run);
+    const work = Math.max(judged.events, judged.world.messages / MESSAGES_PER_EVENT);
+    events += work + (judged.ending.kind === 'node-error' ? surcharges.error : surcharges.run);
 
     const director = judged.world.setup.director as WalkDirector; // the run is a walk
     const failures = judged.violations.flatMap(({ property, because, found: fact }) =>
@@ -132,11 +142,27 @@ function worldsOf(tests: HarmSearch['tests']): SeededWorld[] {
   return worlds;
 }
 
+const noMoves: Walk['moves'] = new Map();
+
+const randomMovesOf = (faults: readonly WalkFault[], draw: Draw) => ({
+  seed: draw.integer(0, 2 ** 30),
+  count: draw.pick(LENGTHS),
+  faults,
+});
+
+/** Never ends, unless there is no world. The first seeds come first, so every test soon has its turn. */
+function* anyForks(worlds: readonly SeededWorld[], faults: readonly WalkFault[], draw: Draw) {
+  while (worlds.length > 0)
+    for (const world of worlds) {
+      const after = draw.integer(0, world.test.kind === 'scenario' ? EARLIER_MAX : SCOUT_EVENTS);
+      yield { world, walk: { after, moves: noMoves, random: randomMovesOf(faults, draw) }, isScout: false };
+    }
+}
+
 /** The runs to try. The caller adds to `starts` as it goes. Never ends, unless there is no storm. */
 function* attempts(worlds: readonly SeededWorld[], starts: Start[], faults: readonly WalkFault[], draw: Draw) {
   const storms = worlds.filter(({ test }) => test.kind === 'storm');
-  const noMoves = new Map();
-  const randomMoves = () => ({ seed: draw.integer(0, 2 ** 30), count: draw.pick(LENGTHS), faults });
+  const randomMoves = () => randomMovesOf(faults, draw);
   const scout = (world: SeededWorld, walk: Walk) => ({ world, walk, isScout: true });
   const smallStorm = () => [draw.pick(storms), draw.pick(storms)].reduce((a, b) => (b.nodes < a.nodes ? b : a));
 
@@ -155,7 +181,7 @@ function* attempts(worlds: readonly SeededWorld[], starts: Start[], faults: read
       .splice(0)
       .sort((a, b) => cost(a) - cost(b))
       .slice(0, STARTS_MAX);
-    for (let i = 0; i < Math.min(perRound.forks, 40 * best.length); i++) {
+    for (let i = 0; i < Math.min(perRound.forks, perRound.forksPerStart * best.length); i++) {
       const { world, after, moves, events } = best[i % best.length] as Start; // within the list
       const earlier = draw.oneIn(2) ? 0 : draw.integer(1, EARLIER_MAX);
       const walk = { ...upTo(Math.max(0, events - earlier), after, moves), random: randomMoves() };

@@ -172,6 +172,11 @@ test('all runs are counted, the first violation is quoted, and the three shortes
   expect([[], [10, 2, 30, 9, 1]].map(median)).toEqual([0, 9]);
 });
 
+test('a step that caps only with harm does not excuse what follows it', () => {
+  expect(verdictAfter([other, own])).not.toBe('violated');
+  expect(verdictAfter([{ ...other, capsOnlyWithHarm: true }, own])).toBe('violated');
+});
+
 test('a violation does not excuse another one in the same part', () => {
   const violations = [violationAt(1, other), violationAt(2, own)];
   expect(summed('storm', { violations }).property(own).verdict).toBe('violated');

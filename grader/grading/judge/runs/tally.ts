@@ -112,7 +112,8 @@ export class Tally {
       const isOther = rule !== undefined && this.scoring.isOfOtherPart(rule.id);
       if (!isOther && cause <= rank) this.consequences.add(property);
       else if (!this.violations.has(property)) this.violations.set(property, because);
-      if (isOther && !this.scoring.isRemark(rule.id)) cause = Math.min(cause, rank);
+      // A safe design may violate a step that caps only with harm in every run, which must not hide its real bugs.
+      if (isOther && !this.scoring.isRemark(rule.id) && !rule.capsOnlyWithHarm) cause = Math.min(cause, rank);
     }
   }
 
@@ -177,8 +178,8 @@ export class Tally {
 }
 
 /** Failures with one id may still differ in what they mean for a cap, so none of these kinds may displace another. */
-const keyOf = ({ id, isGuarantee = false, capsOnlyWithHarm = false, hasOurPeers = false }: TestFailure): string =>
-  [id, isGuarantee, capsOnlyWithHarm, hasOurPeers].join();
+const keyOf = ({ id, isGuarantee, capsOnlyWithHarm, hasOurPeers, afterSteps }: TestFailure): string =>
+  [id, ...[isGuarantee, capsOnlyWithHarm, hasOurPeers, afterSteps].map(Boolean)].join();
 
 /** For `TestFailure.follows`. A handler's effects are applied before it throws. */
 function mayExplain(cause: TestFailure, failure: TestFailure): boolean {

@@ -15,12 +15,14 @@ import type { World } from '../../../engine/simulator/world.ts';
 import { isFault } from '../../../engine/trace/awaited.ts';
 import { eventOf, type HandlerEvent, refOf, type TraceEvent } from '../../../engine/trace/events.ts';
 import { makeWorld, type Run, type WorldTest } from '../../course/make-world.ts';
-import { withOnly } from '../../course/rules-of.ts';
+import { withOnly, withOnlyGuarantees } from '../../course/rules-of.ts';
 
 export interface NeededRequest {
   readonly run: Run;
   /** The property that the run violates; null if it ends in a node error. */
   readonly property: string | null;
+  /** Only a guarantee with that id counts. Default: a step does too. */
+  readonly isGuarantee?: boolean;
   /** In events replayed. */
   readonly budget: number;
 }
@@ -34,11 +36,11 @@ interface Failure {
 /** Simulates a run up to its failure, so that parts of it can be replayed with this program or with another. */
 export function recordFailure(
   given: WorldTest,
-  { run, property }: Omit<NeededRequest, 'budget'>,
+  { run, property, isGuarantee = false }: Omit<NeededRequest, 'budget'>,
   backend: NodeBackend,
   bounds: Bounds,
 ) {
-  const test = withOnly(given, property);
+  const test = withOnly(isGuarantee ? withOnlyGuarantees(given) : given, property);
   const properties = 'properties' in test ? test.properties : [];
   const schedule = new RecordedSchedule();
   const { events } = schedule;
