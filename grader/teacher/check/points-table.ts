@@ -19,9 +19,17 @@ function kindOf({ isGuarantee, capsOnlyWithHarm }: Rule): string {
 }
 
 /** What a safety rule is. Several properties may share its id, and differ in this. Empty for any other class. */
-export function safetyKindsOf(id: string, tests: readonly Test[]): string[] {
+function safetyKindsOf(id: string, tests: readonly Test[]): string[] {
   const kinds = tests.flatMap(rulesOf).flatMap((it) => (it.id === id && it.class === 'safety' ? kindOf(it) : []));
   return [GUARANTEE, STEP, ONLY_WITH_HARM].filter((kind) => kinds.includes(kind));
+}
+
+/** The same, as the label of the rule's section. */
+export function safetyWordsOf(id: string, tests: readonly Test[]): string {
+  const kinds = safetyKindsOf(id, tests);
+  if (kinds.length <= 1) return kinds[0] ?? '';
+  const words = kinds.includes(GUARANTEE) ? `partly ${GUARANTEE}, partly ${STEP}` : STEP;
+  return kinds.includes(ONLY_WITH_HARM) ? `${words}; some violations cap only if a run shows harm` : words;
 }
 
 export function pointsTable(manifest: Manifest, tests: readonly Test[]): string {

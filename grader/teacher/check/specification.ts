@@ -11,7 +11,7 @@ import { allTests, type Rule, type Test } from '../../grading/course/suite.ts';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
 import { loadDomain, loadSuite } from '../../grading/loader/load-suite.ts';
 import { shortLab } from '../../views/reports/commands.ts';
-import { pointsTable, safetyKindsOf } from './points-table.ts';
+import { pointsTable, safetyWordsOf } from './points-table.ts';
 import { wrapped } from './wrapped.ts';
 
 /** A rule's heading, and the quote that follows it, if there is one yet. */
@@ -84,8 +84,7 @@ function quoteOf(id: string, manifest: Manifest, tests: readonly Test[]): string
 
 /** "**safety**: a guarantee" */
 function classWords(rule: Rule, tests: readonly Test[]): string {
-  const kinds = safetyKindsOf(rule.id, tests);
-  const words = kinds.map((kind) => (kinds.length === 1 ? kind : `partly ${kind}`)).join(', ');
+  const words = safetyWordsOf(rule.id, tests);
   return `**${rule.class}**${words === '' ? '' : `: ${words}`}`;
 }
 

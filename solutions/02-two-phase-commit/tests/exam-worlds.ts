@@ -1,8 +1,8 @@
 /** The worlds of lab 02's exam. Students get this code, minified, so no id or string may give away an answer. */
-import { type ChallengeWorld, type NodeId, type NodePlan, typed, Violation } from '#course';
+import { type ChallengeWorld, type NodeId, type NodePlan, typed } from '#course';
 import * as lab from '#lab/02-two-phase-commit';
 
-const { property, prune } = typed<lab.CommitTypes>();
+const { prune } = typed<lab.CommitTypes>();
 
 /** `bankOf` calls the coordinator `c`, but an exam renumbers its nodes, so every id needs a digit. */
 function nodeOf(id: NodeId, role: string, accounts: lab.Balances): NodePlan {
@@ -20,31 +20,6 @@ const timeoutsOnlyAt = (nodes: readonly NodeId[]) =>
     on: { timer: (isOver: boolean, { node }) => isOver || !nodes.includes(node) },
     when: (isOver: boolean) => isOver,
   });
-
-/** The only part of `trueBalances` that the exam states. */
-const noOverdraft = property<null>({
-  id: 'no-overdraft',
-  class: 'safety',
-  rule: 'No balance is ever below 0.',
-  source: 'handout, part B',
-  cause: [],
-  lecture: 'intentions-and-locks',
-  kind: 'always',
-  goal: 'a participant reports its balances',
-  exercised: () => true,
-  initial: () => null,
-  on: {
-    status(state, { node, after, ref }) {
-      for (const [account, balance] of Object.entries(after.balances ?? {}))
-        if (balance < 0)
-          return new Violation(
-            { facts: [ref], subject: { kind: 'status', path: ['balances', account], expected: { atLeast: 0 } } },
-            `The balance of ${account} at ${node} is ${balance}.`,
-          );
-      return state;
-    },
-  },
-});
 
 const oneTransfer = {
   protocol: lab.commitProtocol,
@@ -79,6 +54,6 @@ export const worlds: ChallengeWorld[] = [
     opening: oneVotes,
     prunes: [timeoutsOnlyAt(['c1'])],
     limits: 'one crash, and timeouts only at c1',
-    goal: noOverdraft,
+    goal: lab.trueBalances,
   },
 ];

@@ -9,7 +9,7 @@ import { ac4NoFailuresCommit, commitsInTime } from './no-failures.ts';
 import { ac5EverybodyDecides } from './progress.ts';
 import { acknowledgedIsRecorded, commitIsRecorded, yesIsRecorded } from './records.ts';
 import { allReadsOrNone, readsAreReported, sameVoteAgain, trueStatus } from './reports.ts';
-import { bothCopiesWritten, cleanBeforeAnswer, cleanedUpInTime, oneCopyAtATime } from './stable-storage.ts';
+import { bothCopiesWritten, cleanBeforeAnswer, cleanedUpInTime, noBadCopy, oneCopyAtATime } from './stable-storage.ts';
 import { stableValue } from './stable-value.ts';
 
 /** Part A. */
@@ -22,6 +22,7 @@ export const stableRules: readonly AnyProperty[] = [
   everyRequestAnswered,
   answeredAtOnce,
   cleanedUpInTime,
+  ...noBadCopy,
 ];
 
 /** Parts B and C: what two-phase commit promises its users, and the locks that keep it true. */

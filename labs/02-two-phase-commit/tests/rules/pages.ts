@@ -7,13 +7,26 @@ interface Copy {
   bad: boolean;
 }
 
-/** Page → its two copies. A page that has never been touched is good and contains null. */
-export type Pages = { [page: number]: readonly [Copy, Copy] };
+interface Page {
+  readonly copies: readonly [Copy, Copy];
+  /** The data of every put of this page that has been requested. */
+  readonly requested: string[];
+}
 
-function copiesOf(pages: Pages, page: number): readonly [Copy, Copy] {
+/** A page that has never been touched is good and contains null. */
+export type Pages = { [page: number]: Page };
+
+function pageOf(pages: Pages, page: number): Page {
   const blank = { data: null, bad: false };
-  pages[page] ??= [{ ...blank }, { ...blank }];
+  pages[page] ??= { copies: [{ ...blank }, { ...blank }], requested: [] };
   return pages[page];
+}
+
+const copiesOf = (pages: Pages, page: number) => pageOf(pages, page).copies;
+
+export function onRequest<S extends { readonly pages: Pages }>(state: S, fact: Facts<StableTypes>['request']): S {
+  if (fact.request.type === 'put') pageOf(state.pages, fact.request.page).requested.push(fact.request.data);
+  return state;
 }
 
 export function onPut<S extends { readonly pages: Pages }>(state: S, { copy, page, data, fate }: Facts['put']): S {
@@ -28,6 +41,8 @@ export function onDisk<S extends { readonly pages: Pages }>(state: S, fact: Fact
   return state;
 }
 
+export const isGood = (pages: Pages, copy: 0 | 1, page: number): boolean => !copiesOf(pages, page)[copy].bad;
+
 export function holds(pages: Pages, copy: 0 | 1, page: number, data: Json): boolean {
   const found = copiesOf(pages, page)[copy];
   return !found.bad && JSON.stringify(found.data) === JSON.stringify(data);
@@ -35,16 +50,25 @@ export function holds(pages: Pages, copy: 0 | 1, page: number, data: Json): bool
 
 export const isLost = (pages: Pages, page: number): boolean => copiesOf(pages, page).every(({ bad }) => bad);
 
-/** Both copies are good and have the same contents. */
-export function isClean(pages: Pages, page: number): boolean {
-  const [first] = copiesOf(pages, page);
-  return !first.bad && holds(pages, 1, page, first.data);
+/** What a rule demands of the two copies of a page. */
+export type Demand = (pages: Pages, page: number) => boolean;
+
+export const areGood: Demand = (pages, page) => copiesOf(pages, page).every(({ bad }) => !bad);
+
+/** One copy still holds null, and the other has no data from any put, so it is the program's own encoding of null. */
+function isEmpty({ copies, requested }: Page): boolean {
+  if (copies.every(({ data }) => data !== null)) return false;
+  const contents = JSON.stringify(copies.map(({ data }) => data));
+  return !requested.some((data) => contents.includes(JSON.stringify(data)));
 }
+
+export const areGoodAndEqual: Demand = (pages, page) =>
+  areGood(pages, page) && (holds(pages, 1, page, copiesOf(pages, page)[0].data) || isEmpty(pageOf(pages, page)));
 
 export const pagesOf = (pages: Pages): number[] => Object.keys(pages).map(Number);
 
 /** A page that cleanup has yet to repair. */
-export const dirtyPage = (pages: Pages): number | undefined =>
+export const dirtyPage = (pages: Pages, isClean: Demand): number | undefined =>
   pagesOf(pages).find((page) => !isClean(pages, page) && !isLost(pages, page));
 
 /** A page at the moment of a violation. */

@@ -10,7 +10,6 @@ import {
   type NodeId,
   type Property,
   type Ref,
-  type Rule,
   type Subject,
   sharedOptions,
   showName,
@@ -135,7 +134,16 @@ const tooFewSites = violationKind(
     `r is ${retention}, so it needs ${Math.min(retention, size)} of the ${size} sites.`,
 );
 
-const certificatesKept: Rule = {
+function checkSites({ nodes, retention }: Retention, sent: Entry, fact: Facts<CertificateTypes>['send']) {
+  const { key, sites = [] } = sent;
+  if (nodes.filter((it) => sites.includes(it)).length >= Math.min(retention, nodes.length)) return undefined;
+  return new Violation(
+    { facts: [fact.ref], subject: 'sites' in sent ? partOf(fact, sent, 'sites') : partOf(fact, sent) },
+    tooFewSites({ node: fact.node, key, sites, retention, size: nodes.length }),
+  );
+}
+
+const kept: Property<Retention, CertificateTypes> = {
   id: 'certificates-kept',
   class: 'safety',
   rule:
@@ -147,10 +155,6 @@ const certificatesKept: Rule = {
     causeOf(tooFewSites, 'Draw r different sites from `this.nodes`, or take all of them if there are fewer.'),
     certificateNotKept,
   ],
-};
-
-const kept: Property<Retention, CertificateTypes> = {
-  ...certificatesKept,
   kind: 'always',
   goal: 'an obsolete item reaches a site that has its certificate',
   exercised: ({ exercised }) => exercised,
@@ -191,6 +195,8 @@ const kept: Property<Retention, CertificateTypes> = {
         sees(state, sent, fact);
         const { key, value, activated = 0 } = sent;
         if (value !== null) continue;
+        const violation = checkSites(state, sent, fact);
+        if (violation !== undefined) return violation;
         const sure = required(state, slotOf(state, fact.node, key), now);
         // A site may answer a message before it merges that message's entries.
         if (sure === null || sure.since === now || activated >= sure.activated - grace) continue;
@@ -221,37 +227,12 @@ const kept: Property<Retention, CertificateTypes> = {
 
 export const certificatesAreKept = property(kept);
 
-interface Named extends Pick<Retention, 'nodes' | 'retention'> {
-  exercised: boolean;
-}
-
-/**
- * Too few retention sites do no harm in themselves: `stays-deleted` relies only on those that are named, and a design
- * may keep its certificates at all sites.
- */
-export const retentionSitesAreNamed = property<Named>({
-  ...certificatesKept,
-  capsOnlyWithHarm: true,
+/** The same rule, for worlds without obsolete items. */
+export const certificatesAreSent = property<Retention>({
+  ...kept,
   kind: 'always',
-  goal: 'a site sends a certificate',
-  exercised: ({ exercised }) => exercised,
-  initial: (context) => ({ nodes: context.nodes, retention: sharedOptions(context).retention, exercised: false }),
-  on: {
-    send(state, fact) {
-      const { nodes, retention } = state;
-      for (const sent of entriesOf(fact.message)) {
-        const { key, value, sites = [] } = sent;
-        if (value !== null) continue;
-        state.exercised = true;
-        if (nodes.filter((it) => sites.includes(it)).length >= Math.min(retention, nodes.length)) continue;
-        return new Violation(
-          { facts: [fact.ref], subject: 'sites' in sent ? partOf(fact, sent, 'sites') : partOf(fact, sent) },
-          tooFewSites({ node: fact.node, key, sites, retention, size: nodes.length }),
-        );
-      }
-      return state;
-    },
-  },
+  goal: 'a site sends an active certificate',
+  exercised: ({ slots }) => Object.values(slots).some((site) => Object.values(site).some(({ sure }) => sure !== null)),
 });
 
 /** The status counts the certificates that the site must have. */

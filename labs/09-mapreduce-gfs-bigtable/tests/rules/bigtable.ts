@@ -209,30 +209,19 @@ const acknowledgesEarly = violationKind(
     `${node} acknowledges the put ${showName(id)}, but no file contains its value.`,
 );
 
-type Put = Extract<TabletRequest, { type: 'put' }>;
-
-/**
- * A server that logs several writes at once may leave out a put that another of them hides. Only in a log does an
- * entry stand for a new write: a compaction stores old ones again.
- */
-function accountsFor(entry: Entry, put: Put, change: 'appended' | 'created'): boolean {
-  if (entry.type === 'put' && entry.value === put.value) return true;
-  return change === 'appended' && entry.row === put.row && (entry.type === 'delete' || entry.column === put.column);
-}
-
-export const writesLogged = property<{ unstored: { [id: string]: Put }; isExercised: boolean }>({
+export const writesLogged = property<{ unstored: { [id: string]: string }; isExercised: boolean }>({
   id: 'writes-logged',
   class: 'safety',
   ...serving,
   kind: 'always',
-  rule: 'A put is acknowledged only once the file system has it, or a concurrent write that hides it.',
+  rule: 'A put is acknowledged only once the file system has it.',
   cause: [causeOf(acknowledgesEarly, why.earlyAcknowledgement)],
   goal: 'a put is stored',
   exercised: ({ isExercised }) => isExercised,
   initial: () => ({ unstored: {}, isExercised: false }),
   on: {
     request(state, { request }) {
-      if (request.type === 'put') entry(state.unstored, request.id, request);
+      if (request.type === 'put') entry(state.unstored, request.id, request.value);
       return state;
     },
     output(state, { node, value, ref }) {
@@ -241,7 +230,7 @@ export const writesLogged = property<{ unstored: { [id: string]: Put }; isExerci
       if (value.type === 'refused') delete state.unstored[value.id];
       if (value.type !== 'appended' && value.type !== 'created') return state;
       for (const [id, put] of Object.entries(state.unstored)) {
-        if (!entriesIn(value.records).some((it) => accountsFor(it, put, value.type))) continue;
+        if (!entriesIn(value.records).some((it) => it.type === 'put' && it.value === put)) continue;
         delete state.unstored[id];
         state.isExercised = true;
       }

@@ -24,7 +24,7 @@ import {
   type ViolationKind,
   violationKind,
 } from '#course';
-import type { GfsMessage, Replica } from '../../messages.ts';
+import type { Replica } from '../../messages.ts';
 import * as why from '../causes/gfs.ts';
 import type { Acknowledged, GfsTypes } from '../protocol.ts';
 import { showRecord } from './names.ts';
@@ -247,8 +247,6 @@ export const reReplicated = property<Chunk>({
   },
 });
 
-type Write = Extract<GfsMessage, { type: 'write' }>;
-
 interface Leases {
   /** In µs, like `endsAt`. */
   readonly length: number;
@@ -282,25 +280,18 @@ const ordersLate = violationKind(
   (it: Ordering & { readonly late: Millis }) => `${showOrdering(it)}, ${showMs(it.late)} after its lease ended.`,
 );
 
-const onePrimaryRule = {
+export const onePrimary = property<Leases>({
   id: 'one-primary',
+  ...step,
   ...leases,
   rule: 'At most one primary acts at a time: it stops when its lease ends, and the master waits until then.',
-  goal: 'a second primary orders an append',
-};
-
-const appendOf = (node: NodeId, { version, offset, record }: Write) => `${node} ${version} ${offset} ${record.id}`;
-
-/** The steps that keep primaries apart. `primariesTakeTurns` is what they guarantee. */
-export const onePrimary = property<Leases>({
-  ...onePrimaryRule,
-  ...step,
   cause: [
     causeOf(grantsEarly, why.fastMaster, { when: ['clock drift'] }),
     causeOf(grantsEarly, why.earlyGrant),
     causeOf(ordersLate, why.latePrimary),
     causeOf([ordersWithoutLease, ordersInOldVersion], why.leaseOfOtherVersion),
   ],
+  goal: 'a second primary orders an append',
   exercised: ({ ordered }) => new Set(Object.values(ordered)).size > 1,
   initial: (context) => ({ length: 1000 * optionsAt(context, 's1').lease, granted: [], versions: {}, ordered: {} }),
   on: {
@@ -330,7 +321,7 @@ export const onePrimary = property<Leases>({
         else state.granted.push({ node: to, version, endsAt, ref });
         return state;
       }
-      const append = appendOf(node, message);
+      const append = `${node} ${version} ${message.offset} ${message.record.id}`;
       if (state.ordered[append]) return state;
       state.ordered[append] = node;
       const ordering = { node, id: message.record.id, version };
@@ -340,37 +331,6 @@ export const onePrimary = property<Leases>({
       if (at - lease.endsAt <= SLACK) return state;
       const late = millisBetween(lease.endsAt, at);
       return new Violation({ facts: [lease.ref, ref], subject }, ordersLate({ ...ordering, late }));
-    },
-  },
-});
-
-interface Turns extends Pick<Leases, 'ordered'> {
-  /** By chunkserver: another that has acted since the master last sent it a lease. */
-  readonly rivals: { [node: NodeId]: { readonly node: NodeId; readonly ref: Ref } | null };
-}
-
-export const primariesTakeTurns = property<Turns>({
-  ...onePrimaryRule,
-  ...guarantee,
-  cause: 'Either the old primary went on after its lease had ended, or the master did not wait until then.',
-  exercised: ({ ordered }) => new Set(Object.values(ordered)).size > 1,
-  initial: () => ({ rivals: {}, ordered: {} }),
-  on: {
-    send(state, { node, to, message, ref }) {
-      const { rivals, ordered } = state;
-      if (message.type === 'lease') rivals[to] = null;
-      if (message.type !== 'write' || ordered[appendOf(node, message)]) return state;
-      ordered[appendOf(node, message)] = node;
-      const rival = rivals[node];
-      if (rival) {
-        const ordering = showOrdering({ node, id: message.record.id, version: message.version });
-        return new Violation(
-          { facts: [rival.ref, ref], subject: { kind: 'send' }, blames: [node, rival.node, 'm'] },
-          `${ordering}, although ${rival.node} has acted as the primary since ${node} was last granted a lease.`,
-        );
-      }
-      for (const other in rivals) if (other !== node) rivals[other] ??= { node, ref };
-      return state;
     },
   },
 });
@@ -497,4 +457,4 @@ export function recordIn(violation: DetailedViolation | undefined): { id?: strin
   return id === undefined ? {} : { id };
 }
 
-export const gfsSafety = [primariesTakeTurns, onePrimary, appendsReplicated, noStaleReplica, readsComplete];
+export const gfsSafety = [onePrimary, appendsReplicated, noStaleReplica, readsComplete];

@@ -18,9 +18,11 @@ const scenario = ({
     ownRule: lab.everyRequestAnswered,
     world: { plan: { nodes: [lab.storage(disks)], network: { delay: 1 }, until: 2000 } },
     ...test,
-    properties: test.properties.includes(lab.stableValue)
-      ? test.properties
-      : [unscored(lab.stableValue), ...test.properties],
+    properties: [
+      ...(test.properties.includes(lab.stableValue) ? [] : [unscored(lab.stableValue)]),
+      ...test.properties,
+      ...lab.noBadCopy.filter(({ id }) => test.properties.some((it) => it.id === id)),
+    ],
   });
 
 const cleanupTime = wait(2.5 * cleanupEvery);
@@ -146,16 +148,21 @@ const firstPutLost = scenario({
   ]),
 });
 
+const oddDecays = ([0, 1] as const).flatMap((copy) => oddStrings.map((data) => ({ copy, data })));
+
 const firstPutCutOff = scenario({
   id: 'first-put-cut-off',
-  title: 'each unusual string is put on a page that was never written, and a crash occurs between the copies',
+  title:
+    'each unusual string is put on a page that was never written, a crash occurs between the copies, and one decays',
   properties: [lab.cleanBeforeAnswer],
-  disk: { ...disk, pairs: oddStrings.length },
-  script: oddStrings.map((data, page) => [
+  disk: { ...disk, pairs: oddDecays.length },
+  script: oddDecays.map(({ copy, data }, page) => [
     crashInside('d1', 1, 'old'),
     ask('d1', put(`p${page}`, page, data)),
     restartSoon,
     roundTrip(get(`g${page}`, page)),
+    decay(copy, page),
+    roundTrip(get(`h${page}`, page)),
   ]),
 });
 

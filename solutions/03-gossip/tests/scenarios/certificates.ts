@@ -209,8 +209,8 @@ const retentionSite = scenario({
 const bothRetain = scenario({
   id: 'two-retention-sites',
   title: 'two sites, r = 2, twelve deletions: which retention sites do the certificates name?',
-  properties: [gossip.retentionSitesAreNamed],
-  ownRule: gossip.retentionSitesAreNamed,
+  properties: [gossip.certificatesAreSent],
+  ownRule: gossip.certificatesAreSent,
   world: gossip.calm(
     two,
     options,

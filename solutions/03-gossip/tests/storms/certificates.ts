@@ -47,13 +47,7 @@ export const lateStorm = storm({
   id: 'late-storm',
   title:
     'updates, deletions and crashes over many multiples of τ₁; duplicates arrive when certificates are dormant or gone',
-  properties: [
-    gossip.certificatesAreKept,
-    gossip.retentionSitesAreNamed,
-    gossip.certificatesAreCounted,
-    gossip.nothingInvented,
-    gossip.stampsRise,
-  ],
+  properties: [gossip.certificatesAreKept, gossip.certificatesAreCounted, gossip.nothingInvented, gossip.stampsRise],
   features: ['push-pull', 'world cycles', 'retention sites'],
   seeds: 14,
   world(draw) {

@@ -214,7 +214,6 @@ const certificates = gossip.scriptedD.storm({
       gossip.stampsRise,
       gossip.accurateReports,
       gossip.certificatesAreKept,
-      gossip.retentionSitesAreNamed,
       gossip.certificatesAreCounted,
       gossip.certificatesOnTime,
     ),

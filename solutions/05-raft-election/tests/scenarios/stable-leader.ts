@@ -3,7 +3,7 @@ import { type NodeId, type PlannedWorld, script, type Test, times, unscored } fr
 import * as raft from '#lab/05-raft-election';
 
 const { amongScripted, appendReply, heartbeat, partD, preVote, preVoteReply, requestVote, says, stands } = raft;
-const { may, wait } = script;
+const { may, reboot, wait } = script;
 
 /**
  * s1, one of three servers, is elected after 200 ms. From 260 ms on, nothing goes from the first side to the second for
@@ -180,11 +180,17 @@ export const stableLeaderTests: readonly Test[] = [
 
   partD.scenario({
     id: 'rival-after-resigning',
-    title: 'a leader that nobody answers steps down, and is asked by a rival in the same term',
+    title: 'a leader that nobody answers steps down, and a rival asks in the same term, before and after a crash',
     ownRule: raft.checkQuorum,
     properties: [raft.checkQuorum, unscored(raft.oneVotePerTerm)],
     world: amongScripted(3, 1000, { checkQuorum: true }),
-    script: [raft.wins(1), may(raft.becomes('s1', 'follower', 1), 600), says('p2', requestVote(1))],
+    script: [
+      raft.wins(1),
+      may(raft.becomes('s1', 'follower', 1), 600),
+      says('p2', requestVote(1)),
+      reboot('s1'),
+      says('p2', requestVote(1)),
+    ],
   }),
 
   partD.scenario({

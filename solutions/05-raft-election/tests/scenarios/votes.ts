@@ -54,10 +54,17 @@ export const voteScenarios: readonly Test[] = [
   /** akka-raft#56. */
   partA.scenario({
     id: 'rival-after-heartbeat',
-    title: 'a server votes, hears from the winner, and is asked by a rival in the same term',
+    title: 'a server votes, hears from the winner, and is asked by a rival in the same term, also after a crash',
     ...about(raft.oneVotePerTerm),
     world: amongScripted(3, 50),
-    script: [says('p1', requestVote(1)), says('p1', heartbeat(1)), says('p2', requestVote(1))],
+    script: [
+      says('p1', requestVote(1)),
+      says('p1', heartbeat(1)),
+      says('p2', requestVote(1)),
+      says('p1', heartbeat(1)),
+      reboot('s1'),
+      says('p2', requestVote(1)),
+    ],
   }),
 
   partA.scenario({

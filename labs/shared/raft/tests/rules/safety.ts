@@ -361,7 +361,8 @@ export const survivesCrashes = property<DisksAndLogs>({
 
 /**
  * A request, a refusal or the answer to a heartbeat promises nothing, so it does no harm if a crash erases the term
- * that it has revealed.
+ * that it has revealed. This property does not follow the log, so it judges every acknowledgement, including those of
+ * entries, which `survivesCrashes` judges too.
  */
 export const termStoredFirst = property<Disks>({
   ...figure2,

@@ -227,13 +227,12 @@ export class TabletServer extends Node<TabletMessage, TabletRequest, TabletOutpu
     if (entries.length === 0) return;
     const { generation } = t;
     t.job = { replies: 1, entries, ids };
-    const visible = merge(entries, false); // a write that a later one in the group hides is not logged
     this.send(this.options.fileSystem, {
       type: 'append',
       id: `${generation}:job`,
       file: t.log,
       generation,
-      records: entries.filter((it) => visible.includes(it)),
+      records: entries,
     });
   }
 
