@@ -194,6 +194,21 @@ export const stableLeaderTests: readonly Test[] = [
   }),
 
   partD.scenario({
+    id: 'rival-after-silence',
+    title: 'a server votes, hears from the winner only once, asks for pre-votes, crashes, and is asked by a rival',
+    ownRule: raft.preVoteFirst,
+    properties: [unscored(raft.preVoteFirst), unscored(raft.oneVotePerTerm)],
+    world: amongScripted(3, 1000, { preVote: true, checkQuorum: true }),
+    script: [
+      says('p1', requestVote(1)),
+      says('p1', heartbeat(1)),
+      may(raft.becomes('s1', 'preCandidate'), 600),
+      reboot('s1'),
+      says('p2', requestVote(1)),
+    ],
+  }),
+
+  partD.scenario({
     id: 'mute-leader',
     title: 'the leader can receive but not send',
     ownRule: raft.preVoteFirst,
