@@ -106,7 +106,7 @@ export const rulesD = [
   snapshots.snapshotComplete,
   snapshots.logCompacted,
   snapshots.snapshotStored,
-  unscored(snapshots.snapshotExact), // in some storms, only played leaders send snapshots
+  snapshots.snapshotExact,
 ];
 
 const electionRules = raft.electionRulesKept(followers.entriesStored);

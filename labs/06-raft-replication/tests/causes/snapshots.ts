@@ -42,7 +42,7 @@ export const flawedSnapshot = inHandler((handler, run, { index, isSent }: { inde
     const stored = upTo(run, handler).findLast((it) => snapshotIn(it)?.lastIncludedIndex === index);
     return (
       stored &&
-      `${node} stored a correct snapshot for this index in #${stored.n}, and now sends something else. If the ` +
+      `${node} stored a snapshot for this index in #${stored.n}, and now sends something else. If the ` +
         'message is built from your store or sessions, or shares objects with them, note that they go on changing.'
     );
   }

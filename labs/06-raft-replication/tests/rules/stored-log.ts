@@ -65,11 +65,11 @@ export interface Replaced {
   readonly term: number;
 }
 
-/** The configuration that this write replaces, if it does. `log` is as it was before. */
-export function replacedBy(fact: Facts['write'], log: raft.StoredLog): Replaced | undefined {
-  const added = appended(fact);
+/** The configuration that this write replaces, if it does. `stored` is as it was before. */
+export function replacedBy(fact: Facts['write'], stored: raft.Stored): Replaced | undefined {
+  const added = newlyAppended(fact, stored);
   if (added?.entry.command?.type !== 'configuration') return undefined;
-  return { cluster: raft.configurationOf(log), index: added.index, term: added.entry.term };
+  return { cluster: raft.configurationOf(stored.log), index: added.index, term: added.entry.term };
 }
 
 /**

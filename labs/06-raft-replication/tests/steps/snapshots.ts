@@ -48,7 +48,7 @@ const takeSnapshots = lessonStep('D1', 'Take snapshots', 'server.ts', [
   check(
     'What goes into it',
     withLog([], compacting),
-    [raft.snapshotStored, raft.snapshotComplete],
+    [raft.snapshotStored, raft.snapshotComplete, raft.snapshotExact],
     raft.scriptedLeader('p1', 3, [...entries(5), 2]).sendsEntries(0, 6, 5),
   ),
   check('Entries that are gone', withLog([], compacting), logRules, [

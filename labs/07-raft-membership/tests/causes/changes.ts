@@ -8,14 +8,14 @@ import { aboutCulprit, changeIn } from './run.ts';
 
 interface Unasked {
   readonly previous: raft.Configuration;
-  readonly open: readonly raft.OperatorRequest[];
+  readonly unanswered: readonly raft.OperatorRequest[];
 }
 
-/** What the open requests that the violation lists should have led to. */
-export const askedFor = aboutCulprit((culprit, _, { previous, open }: Unasked) => {
+/** What the unanswered requests that the violation lists should have led to. */
+export const askedFor = aboutCulprit((culprit, _, { previous, unanswered }: Unasked) => {
   const present = culprit.before?.configuration;
   if (present === undefined || !raft.sameConfiguration(present, previous)) return undefined;
-  const sentences = open.flatMap((request) => {
+  const sentences = unanswered.flatMap((request) => {
     if (request.type === 'transfer') return [];
     const result = resultOf(request, present);
     const subject = `The request ${describeRequest(request)}`;

@@ -58,11 +58,12 @@ const leavesJointWrongly = violationKind(
     `${appendsAfter(it)} Only ${raft.describeConfiguration(it.last)} may follow.`,
 );
 
-const changesUnasked = violationKind((it: Appended) => `${appendsAfter(it)} No request is open.`);
+const changesUnasked = violationKind((it: Appended) => `${appendsAfter(it)} It has no unanswered request.`);
 
 const changesOtherwise = violationKind(
-  (it: Appended & { open: readonly raft.OperatorRequest[] }) =>
-    `${appendsAfter(it)} No open request asks for this change. Open: ${it.open.map(describeRequest).join(', ')}.`,
+  (it: Appended & { unanswered: readonly raft.OperatorRequest[] }) =>
+    `${appendsAfter(it)} No unanswered request asks for this change. ` +
+    `Unanswered: ${it.unanswered.map(describeRequest).join(', ')}.`,
 );
 
 /** The first list in which the change differs from the only configuration that it could be, if there is just one. */
@@ -79,13 +80,12 @@ function notAsAsked(change: Change, isSame: IsSame): Violation | undefined {
     if (isSame(configuration, last)) return undefined;
     return new Violation(wrongList(change, [last]), leavesJointWrongly({ ...detailsOf(change), last }));
   }
-  const { unanswered } = leader.leadership;
-  const allowed = [...unanswered.values()].flatMap((it) => firstStepsOf(it, previous));
+  const unanswered = [...leader.leadership.unanswered.values()];
+  const allowed = unanswered.flatMap((it) => firstStepsOf(it, previous));
   if (allowed.some((step) => isSame(step, configuration))) return undefined;
-  const open = [...leader.leadership.open.values()];
-  const results = open.flatMap((it) => (it.type === 'transfer' ? [] : (resultOf(it, previous) ?? [])));
-  if (open.length === 0) return new Violation({ facts: [ref] }, changesUnasked(detailsOf(change)));
-  return new Violation(wrongList(change, results), changesOtherwise({ ...detailsOf(change), open }));
+  const results = unanswered.flatMap((it) => (it.type === 'transfer' ? [] : (resultOf(it, previous) ?? [])));
+  if (unanswered.length === 0) return new Violation({ facts: [ref] }, changesUnasked(detailsOf(change)));
+  return new Violation(wrongList(change, results), changesOtherwise({ ...detailsOf(change), unanswered }));
 }
 
 /** `uncommitted`: the index of the previous configuration. */
@@ -167,20 +167,25 @@ function notCaughtUp(change: Change): Violation | undefined {
   return undefined;
 }
 
-/** Whether the change ends joint consensus, or starts it for a `reconfigure`, or should. */
-function isJoint({ previous, configuration, leader }: Change): boolean {
-  if (previous.next !== null) return true;
+/**
+ * Whether the change starts joint consensus for a `reconfigure`, or should. Only part D judges that. Every part judges
+ * the entry that ends joint consensus, because a promotion or a removal may use it too.
+ */
+function startsReconfigure({ previous, configuration, leader }: Change): boolean {
+  if (previous.next !== null) return false;
   const { open, unanswered } = leader.leadership;
   const asked = [...open.values(), ...unanswered.values()].find((it) => leadsTo(it, previous, configuration));
   if (asked !== undefined) return asked.type === 'reconfigure' && configuration.next !== null;
   return [...open.values()].some(({ type }) => type === 'reconfigure');
 }
 
+const isJoint = (change: Change): boolean => change.previous.next !== null || startsReconfigure(change);
+
 const goal = 'a leader appends a configuration';
 
 const causesOfWrongChange = [
   causeOf(changesOtherwise, askedFor),
-  causeOf(changesUnasked, 'A request is closed once you answer it.'),
+  causeOf(changesUnasked, 'Once you have answered a request, you may no longer carry it out.'),
 ];
 
 export const changeAsAsked = nodeRule({
@@ -194,7 +199,7 @@ export const changeAsAsked = nodeRule({
   goal,
   perNode: leaders,
   on: {
-    write: eachChange((change) => !isJoint(change) && (notAsAsked(change, sameVoters) ?? true)),
+    write: eachChange((change) => !startsReconfigure(change) && (notAsAsked(change, sameVoters) ?? true)),
   },
 });
 
@@ -227,7 +232,9 @@ export const oneChangeAtATime = nodeRule({
   goal: 'a leader changes the voters',
   perNode: leaders,
   on: {
-    write: eachChange((change) => !isJoint(change) && (duringOtherChange(change, sameVoters) ?? changesVoters(change))),
+    write: eachChange(
+      (change) => !startsReconfigure(change) && (duringOtherChange(change, sameVoters) ?? changesVoters(change)),
+    ),
   },
 });
 
@@ -297,7 +304,9 @@ export const learnerCaughtUp = nodeRule({
 export const jointSteps = nodeRule({
   id: 'joint-steps',
   class: 'safety',
-  rule: 'A leader moves from the old voters to the joint configuration and, once that is committed, to the new voters.',
+  rule:
+    'A leader moves from the old voters to the joint configuration and, once that is committed, to the new voters. ' +
+    'It may add or remove a single voter in one step instead.',
   source: 'Raft §6',
   cause: [...causesOfWrongChange, causeOf(overlapsChange, appendedEarly)],
   lecture: 'joint-consensus',

@@ -98,10 +98,10 @@ export const leaders: Tracker<Leader, MembershipTypes> = {
       leadership.unanswered.set(request.id, request);
     },
     write(fact, leader) {
-      const { log, leadership, appending } = leader;
+      const { leadership, appending } = leader;
       if (appending !== undefined) {
         leadership.own.push(appending);
-        leadership.replaced = raft.replacedBy(fact, log) ?? leadership.replaced;
+        leadership.replaced = raft.replacedBy(fact, leader) ?? leadership.replaced;
       }
       raft.followWrite(leader, fact);
     },

@@ -9,6 +9,8 @@ const { ask, heal, hold, reboot, wait } = script;
 const follower = (log: number[] = [], compactAfter = raft.promises.compactAfter.to) =>
   servers([{ term: 1, log, compactAfter }], 2);
 const leader = scriptedLeader('p1', 3, [1, 1, 2, 2, 2, 3, 3, 3]);
+/** It has none of the entries of term 2. */
+const successor = scriptedLeader('p1', 3, [1, 3, 3, 3, 3, 3]);
 
 /** p1 leads term 6. Every leader so far has appended a no-op and nothing else. */
 const noops = raft.messagesOf(6, [1, 2, 3, 4, 5, 6, 6, 6, 6], undefined, (index, term) =>
@@ -74,6 +76,20 @@ export const snapshotTests: readonly Test[] = [
         wait(300),
         reboot('s1'),
       ]),
+    ],
+  }),
+
+  partD.scenario({
+    id: 'snapshot-passes-read',
+    title: 'a leader with a pending read is deposed, and receives a snapshot beyond its log, and then one more entry',
+    ownRule: raft.snapshotInstalled,
+    world: raft.reliable(follower([1])),
+    script: [
+      raft.wins(2),
+      raft.tries('s1', raft.read('bob', 1)),
+      successor.sendsSnapshot(5),
+      successor.sendsEntries(5, 6, 6),
+      wait(raft.MOMENT),
     ],
   }),
 

@@ -118,6 +118,21 @@ export const jointTests: readonly Test[] = [
   }),
 
   scenario({
+    id: 'reconfigure-before-own-commit',
+    title: 'a new leader is asked to reconfigure without its only follower, which has not answered yet',
+    ownRule: raft.earlierRules.safety,
+    world: raft.reliable(machines('s1 s2', configuration('s1 s2'), { all })),
+    script: [
+      hold({ type: 'appendEntries' }),
+      raft.leads('s1'),
+      raft.requests('s1', reconfigure(1, 's1')),
+      heal('late'),
+      raft.commits('s1', put('ann', 1, 'a')),
+      raft.orders('s1', reconfigure(2, 's1')),
+    ],
+  }),
+
+  scenario({
     id: 'one-learner-is-dead',
     title: 'one of two learners that should become voters is dead; then the operator leaves it out',
     ownRule: raft.jointSteps,

@@ -238,6 +238,9 @@ function crash<State extends Disks>(state: State, { node }: Facts['crash']): Sta
   return state;
 }
 
+/** Follows every server's stored term and vote, for the rules of later labs. */
+export const hardStates = { initial: preparedDisks, write, crash };
+
 /** Completes "s1 …". */
 function describeAct(fact: Act): string {
   if (!('message' in fact)) return 'leads';
@@ -288,8 +291,9 @@ function preparedDisksAndLogs(context: PropertyContext<RaftTypes>): DisksAndLogs
 }
 
 /**
- * Only such a reply can commit anything (§5.4.2). A server that forgot the term after it would let an older leader
- * delete the entry.
+ * Only such a reply counts towards a majority (§5.4.2). A server that forgot the term after it would let an older
+ * leader delete the entry. A leader may also commit an older entry that every server has acknowledged, but lab 06's
+ * `own-term-commit` then counts only the replies whose term was stored.
  */
 function acknowledgesEntryOfItsTerm({ logs }: DisksAndLogs, { node, message }: Facts<RaftTypes>['send']): boolean {
   if (message.type !== 'snapshotReply' && !(message.type === 'appendReply' && message.success)) return false;
