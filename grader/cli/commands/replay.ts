@@ -2,7 +2,6 @@
  * `lockstep replay <file>`: judges the recorded answers of a run again, without the program that gave them. With --live
  * the current program runs on the same schedule, which shows whether the bug is fixed.
  */
-
 import { basename, resolve } from 'node:path';
 import { isWalk } from '../../engine/simulator/walk-moves.ts';
 import { describeInFull, describeUntimedInFull } from '../../engine/trace/describe.ts';

@@ -122,6 +122,21 @@ test.each<[mistake: string, lab: string, variant: string, test: string, file: st
   expect(parts.map(({ cap }) => cap?.cause)).toContain('safety');
 });
 
+test('an endless run is excused too', async () => {
+  const paxos = gradingOf('04-single-decree-paxos');
+  const prepareAgain = "for (const a of this.options.acceptors) this.send(a, { type: 'prepare', n: this.n });\nreturn;";
+  const program = paxos.programOf(
+    { kind: 'solution' },
+    {
+      'acceptor.ts': [["this.send(to, { type: 'refused'", "if (false) this.send(to, { type: 'refused'"]],
+      'proposer.ts': [['return this.refused(message);', prepareAgain]],
+    },
+  );
+  expect(failuresIn(await paxos.reportOf({ program, test: 'earlier-proposals', show: 'none' }))).toEqual([
+    'interoperable',
+  ]);
+});
+
 test('a cached verdict on the acceptor does not outlive the proposer that it relied on', async () => {
   const lab = '04-single-decree-paxos';
   const paxos = gradingOf(lab);

@@ -24,19 +24,21 @@ export const forgoing = ({ id }: Liberty): Choice => ({ identity: `liberty ${id}
 
 export const isForgoing = ({ deviation }: Choice): boolean => deviation === 'forgone';
 
-/** Whether the test or the solution plays this role. */
-function isOurs(role: string, { roles }: Protocol): boolean {
-  const { isPlayed = false, file = '' } = roles[role] ?? {};
-  return isPlayed || file.startsWith(referenceName(''));
+export const isForgoneIn = (choices: readonly Choice[], liberty: Liberty): boolean =>
+  choices.some(({ identity }) => identity === forgoing(liberty).identity);
+
+/** Whether the test or the solution plays this role in place of one of the program's nodes. */
+function isOurPeer(role: string, { roles }: Protocol): boolean {
+  const { isPlayed = false, isClient = false, file = '' } = roles[role] ?? {};
+  return (isPlayed && !isClient) || file.startsWith(referenceName(''));
 }
 
 export const ourPeers = (nodes: readonly NodePlan[], protocol: Protocol): NodeId[] =>
-  nodes.filter(({ role }) => isOurs(role, protocol)).map(({ id }) => id);
+  nodes.filter(({ role }) => isOurPeer(role, protocol)).map(({ id }) => id);
 
 /** Undefined if the choices forgo no liberty. */
 export function interceptorOf(protocol: Protocol, plan: WorldPlan, choices: readonly Choice[]) {
-  const isChosen = (liberty: Liberty) => choices.some(({ identity }) => identity === forgoing(liberty).identity);
-  const forgone = protocol.liberties?.filter(isChosen) ?? [];
+  const forgone = protocol.liberties?.filter((it) => isForgoneIn(choices, it)) ?? [];
   if (forgone.length === 0) return undefined;
   const peers = ourPeers(plan.nodes, protocol);
   const isFifo = plan.network.fifo === true;

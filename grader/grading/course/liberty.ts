@@ -2,6 +2,9 @@
  * A liberty is something that a correct node may do, but that some designs never do. A program that cannot cope with
  * one is still safe if its own nodes never take it. Our peers can therefore forgo each liberty that their protocol
  * lists, and `judge/lab/reliance.ts` decides when they do.
+ *
+ * A failure that goes away without a liberty is blamed on it. So a test should reach its situation without the liberty
+ * too, or any bug that it finds will seem to need one.
  */
 import type { Json } from '#contract';
 import type { Rule } from '../../engine/checkers/property.ts';

@@ -33,6 +33,8 @@ export interface Role<Request = TSchema, Output = TSchema, Status = TSchema> {
   readonly hostedFields?: readonly string[];
   /** Only the test plays it. A report may leave out its events, and shows its messages where they arrive. */
   readonly isPlayed?: boolean;
+  /** For a played role: it only uses the system, as a client or an operator does, so it is not one of our peers. */
+  readonly isClient?: boolean;
 }
 
 /** The class `LamportClock` of `lamport-clock.ts`. A schema that is omitted allows only null. */

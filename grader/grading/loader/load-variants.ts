@@ -79,7 +79,7 @@ function earlierProgram(
 /** Splits a variant's description into its title and the sentences with a fixed form. */
 function notesOf(
   description: string,
-): Pick<Variant, 'title' | 'alsoCosts' | 'leadsTo' | 'scores' | 'hasEscaped' | 'givesUp' | 'isSafe'> {
+): Pick<Variant, 'title' | 'alsoCosts' | 'leadsTo' | 'scores' | 'hasEscaped' | 'givesUp' | 'isSafe' | 'needsLiberty'> {
   let rest = description;
   const take = (form: RegExp) => {
     const found = form.exec(rest);
@@ -91,6 +91,7 @@ function notesOf(
   const hasEscaped = take(/ ?Escaped a trial\./) !== undefined;
   const givesUp = take(/ ?Gives up\./) !== undefined;
   const isSafe = take(/ ?Safe\./) !== undefined;
+  const [needsLiberty] = take(/ ?Needs liberty ([a-z0-9-]+)\./) ?? [];
   const [title = '', alsoCosts] = rest.split(/ ?Also costs other points: /);
   return {
     title,
@@ -100,6 +101,7 @@ function notesOf(
     hasEscaped,
     givesUp,
     isSafe,
+    needsLiberty,
   };
 }
 

@@ -31,6 +31,8 @@ export interface Variant {
   readonly givesUp?: boolean;
   /** "Safe.": it violates a step that `capsOnlyWithHarm`, but can do no harm, so it must not be capped. */
   readonly isSafe?: boolean;
+  /** "Needs liberty ID.": its bug shows only if a peer takes that liberty, which its own nodes do. */
+  readonly needsLiberty?: string | undefined;
   /** The alternative that the edits change (`=== ID of ALTERNATIVE breaks …`); undefined: the solution. */
   readonly of?: string | undefined;
   readonly edits: readonly Edit[];

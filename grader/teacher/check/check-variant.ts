@@ -17,6 +17,7 @@ import { countRepeats } from '../../views/reports/layout.ts';
 import { plainPage, sanitised } from '../../views/reports/style.ts';
 import { renderText } from '../../views/reports/text.ts';
 import { causeLines } from './causes.ts';
+import { libertyProblem } from './check-liberties.ts';
 import { type Caught, type LabCheck, rulesIn, sourceOf } from './lab-check.ts';
 import { untruthsIn } from './report-invariants.ts';
 import { variantLine } from './verdicts.ts';
@@ -74,6 +75,8 @@ export async function checkVariant(
     if (!isCaughtQuickly(variant, quick)) return fail(`NOT caught by a quick run (${breaks}). ${largerShare(result)}`);
   }
   say(true, `variant ${id}: caught by ${caughtBy} (${breaks})`);
+  const withoutLiberties = await libertyProblem(check, variant);
+  if (withoutLiberties !== undefined) fail(withoutLiberties);
 
   const failure = own.failures.find(({ counterexample }) => counterexample?.events.length);
   const counterexample = failure?.counterexample ?? undefined;

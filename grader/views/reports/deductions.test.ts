@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { sampleReport } from '#dev/sample-reports';
 import type { PartResult, PropertyResult } from '../../grading/judge/report.ts';
-import { cappedPoints } from './deductions.ts';
+import { cappedPoints, scoreSentences } from './deductions.ts';
 import { plainPage } from './style.ts';
 import { renderText } from './text.ts';
 
@@ -23,4 +23,6 @@ test('a part that is stuck only with our peers is said to work, and its lines ad
   expect(wordsOf(false)).toContain('works among its own nodes. It violates answers only with the peers that we play.');
   expect(wordsOf(true)).toMatch(/refund \+2 .* Part A gets 2 points back/);
   expect(cappedPoints(part)).toBe(0);
+  const withNothingLeft = scoreSentences({ ...report, parts: [{ ...part, points: 0, charges: [stuck] }] });
+  expect(withNothingLeft.join()).not.toContain('back');
 });

@@ -89,10 +89,12 @@ export const ownNodesSentences = (parts: readonly PartResult[]): string[] =>
           'the peers that we play.';
   });
 
+/** They count only what the refund adds to the part's points, which a cap or its charges may make less. */
 const refundSentences = (parts: readonly PartResult[]): string[] =>
-  parts.flatMap(({ id, refund }) =>
-    refund === undefined ? [] : `Part ${id} gets ${plural(refund, 'point')} back, because ${refundWords}.`,
-  );
+  parts.flatMap((part) => {
+    const gained = part.points - uncappedPoints({ ...part, refund: 0 });
+    return gained > 0 ? `Part ${part.id} gets ${plural(gained, 'point')} back, because ${refundWords}.` : [];
+  });
 
 /** A safety violation in an earlier part caps this one, and a rule that is violated there loses its points there. */
 const leftOutSentence = ({ id, buildsOn }: PartResult): string =>

@@ -70,16 +70,26 @@ describe('a cap for safety', () => {
   });
 
   test.for([false, true])('without harm says so, and how far we looked (verbose: %s)', (verbose) => {
-    const textOf = (report: GradeReport) => wordsOf(withCap(report, { harm: null }), verbose);
+    const textOf = (report: GradeReport) => wordsOf(withCap(report, { harm: null, atStake: 7 }), verbose);
     expect(textOf({ ...full, harmSearchRuns: 1200 })).toMatch(/No run shows harm.*1,200 runs.*reason to appeal/);
     expect(textOf(full)).toContain('there was no further search');
     expect(textOf(quick)).toContain('A quick run does not search for harm.');
     expect(textOf(quick)).not.toContain('appeal');
   });
 
+  test('invites no appeal that could gain nothing, or while an unfinished part may hide the harm', () => {
+    expect(wordsOf(withCap({ ...full, harmSearchRuns: 1200 }, { harm: null }))).not.toContain('appeal');
+    const cap = { harm: null, atStake: 7 };
+    const unfinished = wordsOf(withCap({ ...full, unstarted: ['A'] }, cap));
+    expect(unfinished).toContain('That says little while a part is unfinished');
+    expect(unfinished).not.toContain('appeal');
+    const tests = full.tests.filter(({ verdict }) => verdict !== 'todo');
+    expect(wordsOf(withCap({ ...full, tests, unstarted: [] }, cap))).toContain('appeal');
+  });
+
   test('for a guarantee that fails only next to our peers does not call it a step', () => {
     const text = wordsOf(withCap(full, { harm: null, hasOurPeers: true }));
-    expect(text).toContain('it fails only next to nodes that the test provides');
+    expect(text).toContain('we saw it fail only next to nodes that the test provides');
     expect(text).not.toContain('go on to violate');
   });
 

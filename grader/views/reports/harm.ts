@@ -59,22 +59,32 @@ export function unshownHarmWords(report: GradeReport): string[] {
   const caps = [...new Set(parts.flatMap(capSentence))];
   const steps = [...new Set(parts.flatMap(({ uncappedSteps = [] }) => uncappedSteps))];
   if (caps.length + steps.length === 0) return [];
-  const mayAppeal = caps.length > 0 && seeds.kind !== 'quick';
+  const isFull = seeds.kind !== 'quick';
+  const mayBeHidden = isFull && report.harmSearchRuns === undefined && isUnfinished(report);
+  const mayAppeal = isFull && !mayBeHidden && parts.some(({ cap }) => cap?.atStake !== undefined);
   const sentences = [
     ...caps,
     ...(steps.length === 0 ? [] : [uncappedSentence(steps)]),
     searchSentence(report, steps.length > 0),
+    ...(mayBeHidden ? ['That says little while a part is unfinished, because harm may need its code.'] : []),
     ...(mayAppeal ? ['If you can explain why your design is safe, that is a reason to appeal the cap.'] : []),
   ];
   return [sentences.join(' ')];
 }
 
+/** Whether a regular part is not started, or reaches a Todo. */
+const isUnfinished = ({ parts, tests, unstarted }: GradeReport): boolean =>
+  parts.some(
+    ({ id, bonus }) =>
+      !bonus && (unstarted.includes(id) || tests.some((it) => it.part === id && it.verdict === 'todo')),
+  );
+
 function capSentence({ cap }: PartResult): string[] {
   if (cap?.harm !== null) return [];
   if (cap.hasOurPeers)
     return [
-      `No run shows that your own nodes violate the guarantee ${cap.rule}: it fails only next to nodes that the ` +
-        'test provides. It still caps your points, because those do only what the specification allows.',
+      `No run shows that your own nodes violate the guarantee ${cap.rule}: we saw it fail only next to nodes that ` +
+        'the test provides. It still caps your points, because those do only what the specification allows.',
     ];
   return [
     `No run shows harm from violating ${cap.rule}: in none do your own nodes go on to violate a guarantee. It still ` +

@@ -86,7 +86,10 @@ export function ruleList(report: GradeReport) {
     return html`<h3>${partName(part)} · ${part.title}</h3><ul class="result-list">${rows}</ul>`;
   });
   if (sections.length === 0) return nothing;
-  const sentences = scoreSentences(report).map((it) => html`<p>${it}</p>`);
+  const inScoreNotes = unshownHarmWords(report);
+  const sentences = scoreSentences(report)
+    .filter((it) => !inScoreNotes.includes(it))
+    .map((it) => html`<p>${it}</p>`);
   return html`<details class="section"><summary>Points for each rule</summary>${sentences}${sections}</details>`;
 }
 

@@ -6,7 +6,7 @@ const { property, prune } = typed<redis.ServerTypes>();
 const { PERIOD } = redis;
 
 export const abc = ['a', 'b', 'c'];
-export const operated = [...redis.servers(abc, { backlog: 3 }), redis.scripted('op')];
+export const operated = [...redis.servers(abc, { backlog: 3 }), redis.operator()];
 export const besideOperator = { columns: [['op'], ['a'], ['b', 'c']] };
 
 /** There is only one write. `holders`: the servers that have it. A `wait` that comes before it confirms nothing. */

@@ -111,7 +111,7 @@ export const picture: DrawPicture<RedisTypes> = (nodes, violation) => {
     const server = servers.find((it) => it.node === node);
     if (server) return serverRow(server, columns);
     if (status?.sees) return sentinelRow(node, status, columns.length);
-    return role === 'scripted' ? [] : { node, summary: '', boxes: [] };
+    return role === 'scripted' || role === 'operator' ? [] : { node, summary: '', boxes: [] };
   });
   const hasEpochs = nodes.some(({ status }) => status?.sees) || servers.some(({ slots }) => slots?.some(Boolean));
   const epochs = hasEpochs ? 'm@2: master m, with configuration epoch 2.' : '';

@@ -13,6 +13,7 @@ const scripted = roleOf('Scripted', {
   request: messages.ScriptedRequest,
   output: messages.Received,
 });
+const operator = { ...scripted, isClient: true };
 
 const protocolOf = <Roles extends Protocol['roles']>(id: string, roles: Roles) => ({
   id,
@@ -20,8 +21,8 @@ const protocolOf = <Roles extends Protocol['roles']>(id: string, roles: Roles) =
   roles,
 });
 
-const replication = protocolOf('redis-replication', { server, scripted });
-const monitored = { ...protocolOf('redis-sentinel', { server, sentinel, scripted }), liberties: [saysUp] };
+const replication = protocolOf('redis-replication', { server, scripted, operator });
+const monitored = { ...protocolOf('redis-sentinel', { server, sentinel, scripted, operator }), liberties: [saysUp] };
 const cluster = protocolOf('redis-cluster', { node, scripted });
 
 export const partA = testsOf('A', replication);
@@ -33,7 +34,7 @@ export type ServerTypes = TypesOf<typeof replication, messages.ServerOptions, 's
 export type SentinelTypes = TypesOf<typeof monitored, messages.SentinelOptions, 'sentinel'>;
 export type ClusterTypes = TypesOf<typeof cluster, messages.ClusterOptions, 'node'>;
 
-const all = { id: 'redis', message: messages.Message, roles: { server, sentinel, node, scripted } };
+const all = { id: 'redis', message: messages.Message, roles: { server, sentinel, node, scripted, operator } };
 
 /** For code that sees nodes of several roles. */
 export type RedisTypes = TypesOf<

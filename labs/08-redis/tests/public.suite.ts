@@ -101,7 +101,7 @@ export const publicTests: readonly Test[] = [
     title: "a client writes and WAITs after a failover, a replica's long outage and a master's restart",
     ownRule: writesStreamed,
     properties: judging('A'),
-    world: calm([...redis.servers(['a', 'b', 'c'], { backlog: 1 }), redis.scripted('op')], 32),
+    world: calm([...redis.servers(['a', 'b', 'c'], { backlog: 1 }), redis.operator()], 32),
     script: [
       streams('a', 10),
       ask('op', redis.replicaOf('b', null)),

@@ -19,7 +19,7 @@ type View = NodeView<RedisTypes>;
 // ── Nodes ───────────────────────────────────────────────────────────────────────────────────────────────────────────
 
 function role({ node, role, status }: View): StageRole {
-  if (role === 'scripted') return { word: node === 'op' ? 'operator' : 'played by the test' };
+  if (role === 'scripted' || role === 'operator') return { word: node === 'op' ? 'operator' : 'played by the test' };
   if (role === 'sentinel' || status === null) return { word: role };
   return status.master === null ? { word: 'master', authority: 'holds' } : { word: `replica of ${status.master}` };
 }
@@ -55,7 +55,7 @@ function sentinelFields(view: View): StageField[] {
 
 function fields(view: View): StageField[] {
   const { role, status } = view;
-  if (role === 'scripted') return [];
+  if (role === 'scripted' || role === 'operator') return [];
   if (role === 'sentinel') return sentinelFields(view);
   if (role === 'server')
     return namedFields(view, {

@@ -31,6 +31,7 @@ const gfs = {
     chunkserver,
     client: roleOf('Client', { request: messages.ClientRequest, output: messages.ClientOutput }),
     scripted,
+    scriptedClient: { ...scripted, isClient: true },
   },
 } satisfies Protocol;
 

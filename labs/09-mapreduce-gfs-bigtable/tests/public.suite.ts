@@ -178,6 +178,13 @@ const gfs = [
     properties: [unscored(lab.appendsReplicated)],
     ...lab.versionDuringLease,
   }),
+  lab.chunkserversOfB.scenario({
+    id: 'copy-cut-off',
+    title: 'a scripted master has a replica copied, and its receiver crashes while storing it',
+    ownRule: lab.appendsReplicated,
+    properties: [unscored(lab.appendsReplicated)],
+    ...lab.copyCutOff,
+  }),
   lab.chunkserversOfB.modelCheck({
     id: 'replaced-primary',
     title: 'a scripted master replaces a primary that is still alive: every schedule',

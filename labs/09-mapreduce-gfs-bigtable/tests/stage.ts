@@ -304,6 +304,7 @@ const roleWords: { readonly [role: string]: string } = {
   fileSystem: 'file system',
   chubby: 'lock service',
   scripted: 'played by the test',
+  scriptedClient: 'played by the test',
 };
 
 export const stage: StageDescription = {

@@ -134,6 +134,7 @@ const role = object<Role>({
   hosts: optional(text),
   hostedFields: optional(list(text)),
   isPlayed: optional(flag),
+  isClient: optional(flag),
 });
 
 const liberty = object<Liberty>({

@@ -186,7 +186,7 @@ function simulateRuns(job: TestJob, test: WorldTest, runner: Runner) {
       const failures = tally.add(run, summary);
       metrics?.add(summary);
       job.onRun(tally.tried);
-      const { ending, outcome, messages, events } = summary;
+      const { ending, outcome, messages, events, hasOurPeers } = summary;
       if (test.kind === 'scenario' && test.demonstrates && ending.kind === 'held')
         demonstration = demonstrate(test, run, runner.answers().slice(), job.bounds, job.origin);
       if (outcome?.kind !== 'events-max') {
@@ -207,7 +207,8 @@ function simulateRuns(job: TestJob, test: WorldTest, runner: Runner) {
           job.bounds,
         );
         const counterexample = id === 'flood' ? { ...described, diagnosis: FLOOD_ADVICE } : described;
-        endless = { ...limitFailure(id, counterexample.because), length: events, run, shown: { counterexample } };
+        const where = { length: events, run, ...(hasOurPeers && { hasOurPeers }) };
+        endless = { ...limitFailure(id, counterexample.because), ...where, shown: { counterexample } };
         tally.endless = notEstablished(id, endless.because);
       }
       if (isDecided() || isOver()) break;

@@ -46,7 +46,11 @@ export interface TestFailure extends Pick<Failure, 'id' | 'verdict' | 'because' 
   readonly run?: Run | undefined;
   readonly shown?: Shown | undefined;
   /** If it counts as a convention's only because it needs a liberty: how its run really fails, and the explanation. */
-  readonly excused?: Pick<Failure, 'id' | 'verdict'> & { readonly diagnosis: string };
+  readonly excused?: Pick<Failure, 'id' | 'verdict'> & {
+    readonly diagnosis: string;
+    /** It may be unsafe anyway: without the liberty, its test never reached the situation. */
+    readonly isInDoubt?: boolean;
+  };
 }
 
 /** Most serious first. An error, such as an exception or an endless run, hides whatever would have followed it. */

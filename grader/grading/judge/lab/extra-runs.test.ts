@@ -226,10 +226,11 @@ describe('in a made-up lab', () => {
     expect([batchesIf(false), batchesIf(true)]).toEqual([2, 0]);
   });
 
-  test("only storms count towards a part's runs, and a rare failure that a liberty explains causes none", () => {
+  test("only storms count towards a part's runs, and an excused failure causes none unless it is in doubt", () => {
     const excused = { id: 'safe', verdict: 'violated', diagnosis: '' } as const;
     expect(searchedAfter('scenario', [seen(live, 10)])).toBe('a');
     expect(searchedAfter('storm', [{ ...seen(tidy), excused }])).toBe('');
+    expect(searchedAfter('scenario', [{ ...seen(tidy), excused: { ...excused, isInDoubt: true } }])).not.toBe('');
   });
 
   test('a storm that has flooded, or has not run, gets none', () => {

@@ -186,10 +186,10 @@ function failuresIn(test: Test, found: JudgedTest | undefined) {
 /**
  * A serious failure counts even if only a fixed schedule found it, because with other seeds a storm might have found it
  * too. A cost that a scenario measures, a wrong mean, or relying on a peer to forgo a liberty, is the same for
- * everybody.
+ * everybody, unless the test could not tell whether the liberty is to blame.
  */
 const mayDependOnSeeds = ({ kind }: Test, { severity, excused }: TestFailure): boolean =>
-  (kind === 'storm' && excused === undefined) || severity <= severityOf('liveness');
+  excused === undefined ? kind === 'storm' || severity <= severityOf('liveness') : excused.isInDoubt === true;
 
 /** Only the failures of the extra runs count. They neither establish a rule nor leave one open. */
 function withBatch(before: JudgedTest, extra: JudgedTest): JudgedTest {

@@ -19,13 +19,16 @@ interface Judged {
   readonly failures: readonly TestFailure[];
 }
 
+const hasRun = ({ result: { verdict, why } }: Judged): boolean =>
+  verdict !== 'rejected' && why !== 'skipped' && why !== 'not-run' && why !== 'waiting';
+
 /**
  * The ids of the rules that the part's storms establish among the program's own nodes. There are none unless all of its
- * tests were judged, and none of their runs among those nodes is stuck, or worse. `tests`: the results of the part's
+ * tests have run, and none of their runs among those nodes is stuck, or worse. `tests`: the results of the part's
  * tests, with undefined for each that is missing.
  */
 export function establishedAmongOwnNodes(tests: readonly (Judged | undefined)[]): string[] {
-  const judged = tests.filter((it) => it !== undefined);
+  const judged = tests.filter((it) => it !== undefined).filter(hasRun);
   const hasFailed = judged
     .flatMap(({ failures }) => failures)
     .some(({ severity, hasOurPeers }) => !hasOurPeers && severity <= severityOf('liveness'));

@@ -75,7 +75,11 @@ describe('with a made-up judge', () => {
   /** Its own nodes take b, and it fails only if our peers take a. */
   const relying: Program = { main: [unsafe], own: [takes('b')] };
 
-  function judged(changes: Program, asked: object = {}, { otherFileIn = '', unusable = '', points = 1 } = {}) {
+  function judged(
+    changes: Program,
+    asked: object = {},
+    { otherFileIn = '', unusable = '', points = 1, endsEarly = '' } = {},
+  ) {
     const program = { ...relying, ...changes };
     const manifest = { handIn: ['node.ts', 'other.ts'], parts: [{ points: { 'copes-with-a': points } }] };
     const lab = { manifest, unusable: new Map([[unusable, {}]]) } as unknown as LabJob;
@@ -97,7 +101,7 @@ describe('with a made-up judge', () => {
         ['unfinished', notEstablished('script-unfinished', '')],
       ]);
       if (test.id !== 'main' && !failures.includes(todo)) ruleVerdicts.set('a', passed).set('b', passed);
-      const result = { part: 'A', verdict, why, runs: { tried: seeds.length } };
+      const result = { part: 'A', verdict, why, runs: { tried: name === endsEarly ? 1 : seeds.length } };
       return { failures, ruleVerdicts, result } as unknown as JudgedTest;
     };
     const job = { test: stormOf('main'), seeds: [6, 7], choices: [], manifest, ...asked } as unknown as TestJob;
@@ -148,6 +152,17 @@ describe('with a made-up judge', () => {
 
   test('a single run that was asked for gets no further ones', () => {
     expect(judged({ main: [rare], 'main -a x4': [rare] }, { seeds: [7] }).ids).toBe('copes-with-a');
+  });
+
+  test('further runs keep all the seeds of the second judging, even if the first ended early', () => {
+    const seeds = [1, 2, 3, 4, 5, 6, 7, 8, 9];
+    const program = { main: [rare], 'main -a x9': [stuck] };
+    expect(judged(program, { seeds }, { endsEarly: 'main' }).ids).toBe('live,copes-with-a');
+  });
+
+  test('an excused safety violation or exception is in doubt if the script does not finish without the liberty', () => {
+    const isInDoubt = (failure: TestFailure) => judged({ main: [failure] }).failures[0]?.excused?.isInDoubt;
+    expect([unsafe, threw, stuck].map(isInDoubt)).toEqual([true, true, undefined]);
   });
 
   test('an excused failure keeps its run, and costs only the convention', () => {

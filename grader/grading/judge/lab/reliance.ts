@@ -11,7 +11,7 @@
  */
 import {
   forgoing,
-  isForgoing,
+  isForgoneIn,
   libertiesOf,
   neverTaken,
   ourPeers,
@@ -45,9 +45,12 @@ type Judge = (job: TestJob) => JudgedTest;
 
 /** `judge` judges one test as it is given. A program that passes causes no further runs. */
 export function judgeWithLiberties(job: TestJob, lab: LabJob, suite: Suite, judge: Judge): JudgedTest {
-  const found = judge(job);
   const liberties = libertiesOf(job.test);
-  if (liberties.length === 0 || job.choices.some(isForgoing)) return found;
+  const asked = liberties.filter((it) => isForgoneIn(job.choices, it));
+  // A model check would take the choices for a path.
+  if (asked.length > 0 && job.test.kind === 'model-check') return judge(withForgone({ ...job, choices: [] }, asked));
+  const found = judge(job);
+  if (liberties.length === 0 || asked.length > 0) return found;
   let isUncacheable = false;
   const noted = (judged: JudgedTest) => {
     isUncacheable ||= isStopped(judged);
@@ -190,28 +193,35 @@ function judgeAgain(
 ): JudgedTest {
   // A failure must not seem to go away only because its run was stopped before it.
   const without = withForgone({ ...job, budget: undefined }, forgone);
-  let again = leavingUnreached(judge(without));
+  let again = judge(without);
   const gone = cured.filter(({ id }) => !hasFailure(again, id));
   const [clearest] = gone.toSorted(byClarity);
-  if (clearest === undefined || isStopped(again)) return again;
+  if (clearest === undefined || isStopped(again)) return leavingUnreached(again);
 
   const failingRuns = Math.max(...gone.map(({ runs = 1 }) => runs));
   if (job.seeds.length > 1 && failingRuns < EXPECTED_FAILURES) {
     const hasOtherCause = () => isStopped(again) || worstOf(mistakesIn(again)) <= worstOf(gone);
-    if (!hasOtherCause()) {
-      const { tried } = found.result.runs;
-      const length = Math.ceil((tried * EXPECTED_FAILURES) / failingRuns) - tried;
-      const seeds = [...job.seeds.slice(0, tried), ...Array.from({ length }, (_, place) => FURTHER_SEED + place)];
-      again = leavingUnreached(judge({ ...without, seeds, share: undefined }));
+    const { tried } = found.result.runs;
+    const used = job.seeds.slice(0, Math.max(tried, again.result.runs.tried));
+    const length = Math.ceil((tried * EXPECTED_FAILURES) / failingRuns) - used.length;
+    if (length > 0 && !hasOtherCause()) {
+      const seeds = [...used, ...Array.from({ length }, (_, place) => FURTHER_SEED + place)];
+      again = judge({ ...without, seeds, share: undefined });
     }
     // What went away may be just a rare symptom of the bug that remains.
-    if (hasOtherCause()) return again;
+    if (hasOtherCause()) return leavingUnreached(again);
   }
 
   const cures = (_: Liberty, place: number) => curedBy(forgone.slice(0, place + 1), [clearest], job, judge).length > 0;
   const liberty = forgone.find(cures);
-  return liberty === undefined ? again : withViolation(excused(clearest, liberty), again, found, job);
+  if (liberty === undefined) return leavingUnreached(again);
+  const isInDoubt = gone.some((it) => it.severity <= severityOf('safety') && missesSituationOf(it, again));
+  return withViolation(excused(clearest, liberty, isInDoubt), leavingUnreached(again), found, job);
 }
+
+/** Whether the test broke off, or never exercised the rule that this failure violates. */
+const missesSituationOf = ({ id }: TestFailure, { ruleVerdicts }: JudgedTest): boolean =>
+  [...ruleVerdicts].some(([rule, { why }]) => why === 'script-unfinished' || (why === 'never-happened' && rule === id));
 
 /** Adds the violation of a convention to `again`. */
 function withViolation(failure: TestFailure, again: JudgedTest, found: JudgedTest, job: TestJob): JudgedTest {
@@ -236,7 +246,11 @@ function leavingUnreached(judged: JudgedTest): JudgedTest {
 }
 
 /** The failure as a violation of the liberty's convention. Its counterexample still shows what really went wrong. */
-function excused({ id, verdict, length, run, shown }: TestFailure, { does, convention }: Liberty): TestFailure {
+function excused(
+  { id, verdict, length, run, shown }: TestFailure,
+  { does, convention }: Liberty,
+  isInDoubt: boolean,
+): TestFailure {
   const diagnosis =
     `This failure needs a peer that ${does}. A correct peer may do that, but your own nodes never did in our ` +
     `tests, so it costs only the convention ${convention.id}.`;
@@ -244,7 +258,7 @@ function excused({ id, verdict, length, run, shown }: TestFailure, { does, conve
     ...ruleFailure(convention, `Your program fails with a peer that ${does}, which your own nodes never did.`),
     length,
     run,
-    excused: { id, verdict, diagnosis },
+    excused: { id, verdict, diagnosis, ...(isInDoubt && { isInDoubt }) },
     ...(shown && { shown: { ...shown, counterexample: withDiagnosis(shown.counterexample, diagnosis) } }),
   };
 }

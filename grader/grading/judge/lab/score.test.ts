@@ -11,6 +11,7 @@ import {
   passed,
   type RuleVerdict,
   remark,
+  skipped,
   stopped,
   violated,
   withError,
@@ -112,6 +113,24 @@ describe('getting stuck only with our peers', () => {
     expect(pointsWith({ ...stuck, a2: { elect: wrong } })[0]).toBe(10);
     expect(pointsWith({ ...stuck, a1: { elect: unreached }, a2: { elect: unreached } })[0]).toBe(10);
     expect(pointsFor(stuck, {}, tests.slice(-2))[0]).toBe(10);
+  });
+
+  test('counts in full if a test of the part was skipped', () => {
+    const [a] = score({ ...stuck, a2: everywhere(skipped()) }, {}, tests);
+    expect([a?.points, a?.properties.some((it) => it.isOnlyWithOurPeers)]).toEqual([10, false]);
+  });
+
+  test('counts in full if a later regular part finds the rule violated among its own nodes', () => {
+    expect(pointsWith({ ...stuck, b: { elect: wrong } })).toEqual([10, 40, 30, 15]);
+    expect(pointsWith({ ...stuck, d: { elect: wrong } })).toEqual([20, 40, 30, 15]);
+    const isAtStakeIn = (part: string) => isAtStake(score(stuck, {}, tests), part, { id: 'elect', class: 'liveness' });
+    expect(['B', 'D'].map(isAtStakeIn)).toEqual([true, false]);
+  });
+
+  test('leaves liveness at stake in a part that has no refund of its own', () => {
+    const parts = score(stuck, { parts: [{ id: 'A', points: { vote: 6, elect: 4, status: 20 } }] }, tests);
+    expect(parts[0]?.refund).toBeUndefined();
+    expect(isAtStake(parts, 'A', { id: 'elect', class: 'liveness' })).toBe(true);
   });
 
   test('is not giving up, if a storm sees the duty done among its own nodes', () => {

@@ -9,7 +9,8 @@
  *    the same code (`chargedForEndless`).
  * 4. A part that gives up on a duty is capped like an unsafe one, and then loses the points of the duty's rule. Doing
  *    nothing is the easiest way to be safe, so it has to earn less than an attempt with a rare bug.
- * 5. Liveness rules that fail only with our peers share the limit on costs and conventions (`own-nodes.ts`).
+ * 5. Liveness rules that fail only with our peers share the limit on costs and conventions (`own-nodes.ts`). As an
+ *    exception to 2, a later regular part ends that for a rule which it finds violated among the program's own nodes.
  */
 import type { Duty, Manifest } from '../../course/manifest.ts';
 import { basesOf, establishes, partOf, rulesOf } from '../../course/rules-of.ts';
@@ -97,9 +98,19 @@ const establishedIn = ({ tests, judged }: Grading, { id }: Part): string[] =>
     tests.filter(({ part }) => part === id).map((test) => judged.find(({ result }) => result.id === test.id)),
   );
 
-/** Marks the violated liveness rules, if the part's tests show that the program is live among its own nodes. */
+/** Whether a test finds the rule violated among the program's own nodes. A bonus part costs the others nothing. */
+function failsAmongOwnNodes(grading: Grading, part: Part, rule: string): boolean {
+  const { manifest } = grading;
+  const scoredIn = partOf(rule, { part: part.id }, manifest);
+  return witnessesOf(grading, scoredIn, rule)
+    .filter(({ result }) => manifest.parts.some(({ id, bonus }) => id === result.part && !bonus))
+    .some(({ failures }) => failures.some(({ id, hasOurPeers }) => id === rule && !hasOurPeers));
+}
+
+/** Marks the liveness rules that only our peers make it violate, if the part is live among the program's own nodes. */
 function markedIfOnlyWithOurPeers(grading: Grading, part: Part, rules: PropertyResult[]): PropertyResult[] {
-  const isStuck = (rule: PropertyResult) => rule.class === 'liveness' && isViolated(rule);
+  const isStuck = (rule: PropertyResult) =>
+    rule.class === 'liveness' && isViolated(rule) && !failsAmongOwnNodes(grading, part, rule.id);
   const isLive = () => establishedIn(grading, part).some((id) => grading.rules.get(id)?.class === 'liveness');
   if (!rules.some(isStuck) || !isLive()) return rules;
   return rules.map((rule) => (isStuck(rule) ? { ...rule, isOnlyWithOurPeers: true } : rule));
@@ -135,9 +146,11 @@ export function isAtStake(parts: readonly PartResult[], partId: string, rule: Pi
   const isRule = ({ id }: PropertyResult) => id === rule.id;
   const own = part.properties.find(isRule);
   const scored = own ?? earlier.flatMap(({ properties }) => properties).find(isRule);
+  // Getting stuck among its own nodes ends what a program is allowed for getting stuck only with our peers.
+  const affected = [...part.properties, ...part.charges, ...(scored === undefined || part.bonus ? [] : [scored])];
+  if (rule.class === 'liveness' && affected.some((it) => it.isOnlyWithOurPeers)) return true;
   if (scored === undefined || scored.of === 0) return false;
   if (rule.class === 'safety' && !isInherited(part.cap)) return true;
-  if (rule.class === 'liveness' && part.refund !== undefined) return true;
   return own === undefined ? !paidIn([...earlier, part]).some(isRule) : own.points > 0;
 }
 

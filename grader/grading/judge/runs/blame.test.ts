@@ -12,6 +12,7 @@ test("played nodes, given services and the solution's nodes are not the student'
   const roles = {
     own: roleOf('Own', {}),
     played: roleOf('Played', { isPlayed: true }),
+    client: { ...roleOf('Played', { isPlayed: true }), isClient: true },
     service: roleOf('Service', {}),
     solved: roleOf('Solved', {}),
     host: { ...roleOf('Host', {}), hosts: 'own.ts' },

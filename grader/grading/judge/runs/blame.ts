@@ -21,12 +21,13 @@ export function studentNodes(
   protocol: Protocol,
   { given = [] }: Pick<Manifest, 'given'>,
 ): NodeId[] {
-  const ours = ourPeers(plans, protocol);
+  const peers = ourPeers(plans, protocol);
   const isService = ({ role }: NodePlan) => {
     const { file = '', hosts, hostedFields } = protocol.roles[role] ?? {};
     return given.includes(file) && hosts === undefined && hostedFields === undefined;
   };
-  return plans.filter((plan) => !ours.includes(plan.id) && !isService(plan)).map(({ id }) => id);
+  const isOurs = ({ id, role }: NodePlan) => peers.includes(id) || protocol.roles[role]?.isPlayed;
+  return plans.filter((plan) => !isOurs(plan) && !isService(plan)).map(({ id }) => id);
 }
 
 /**

@@ -203,7 +203,7 @@ function capConcerns(parts: readonly PartResult[], harmSearchRuns: number | unde
     const sentences = [
       `${cause}: the cap costs ${listOf(shares)}.`,
       rule?.because,
-      cap?.hasOurPeers && 'This guarantee fails only next to nodes that the test provides.',
+      cap?.hasOurPeers && 'We saw this guarantee fail only next to nodes that the test provides.',
       search,
     ];
     return { kind: 'unproven', text: sentences.filter(Boolean).join(' ') };

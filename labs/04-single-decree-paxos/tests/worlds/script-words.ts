@@ -4,7 +4,7 @@ import type { PaxosMessage, ProposerRequest } from '../../messages.ts';
 import { inDeltas, REACTION_MAX } from '../protocol.ts';
 import { DELTA, named } from './agents.ts';
 
-const { ask, crash, crashInside, expect, output, restart, sends, wait } = script;
+const { ask, crash, crashInside, expect, may, output, restart, sends, wait } = script;
 
 export const prepare = (n: number): PaxosMessage => ({ type: 'prepare', n });
 export const accept = (n: number, value: string): PaxosMessage => ({ type: 'accept', n, value });
@@ -17,10 +17,10 @@ export const send = (to: NodeId, message: PaxosMessage): Json => ({ type: 'send'
 
 export const says = (node: NodeId, to: NodeId, message: PaxosMessage): Instruction => ask(node, send(to, message));
 
-/** s1 prepares before it proposes, because an acceptor need not accept a number whose prepare it has missed. */
+/** s1 waits for the promise before it proposes, so that the script does not need the liberty `skips-promise`. */
 export const proposesTo = (acceptor: NodeId, n: number, value: string): Script => [
   says('s1', acceptor, prepare(n)),
-  wait(1),
+  may(sends(acceptor, 's1', { type: 'promise', n }), reaction),
   says('s1', acceptor, accept(n, value)),
 ];
 

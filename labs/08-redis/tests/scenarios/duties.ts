@@ -17,7 +17,7 @@ const {
   PERIOD,
 } = redis;
 
-const pair = [...redis.servers(['a', 'b']), redis.scripted('op')];
+const pair = [...redis.servers(['a', 'b']), redis.operator()];
 
 const divergences = [
   { state: 'ahead', oldWrites: 2, newWrites: 1 },

@@ -72,7 +72,7 @@ function stormy(
   { period, length, victims }: { period: number; length: number; victims: NodeId[] },
 ) {
   const { pick, oneIn, happens } = draw.sequence('faults');
-  const unscripted = nodes.filter(({ role }) => role !== 'scripted').map(({ id }) => id);
+  const unscripted = nodes.filter(({ role }) => role !== 'scripted' && role !== 'operator').map(({ id }) => id);
   const ids = draw.shuffleBy(unscripted, (id) => ['place', id]);
   const scope = { nodes: ids, before: (length - 1) * period };
   const { faults, filters: drawn } = drawFaults(draw, { ...chaos, timeUnit: period }, scope);
@@ -161,7 +161,8 @@ export function replicationWorld(draw: Draw): PlannedWorld {
   const schedule = [...every('commands', 20), ...failovers, ...overflows];
   const setting = { ids, period, backlog: server.backlog, playsReplica: minReplicas === 0 };
   const workload = played(draw, schedule, (player) => operator(draw, player, setting));
-  const nodes = [...redis.servers(ids, { ...server, minReplicas, priority: 7 }), redis.scripted('op', period)];
+  const op = setting.playsReplica ? redis.scripted('op', period) : redis.operator(period);
+  const nodes = [...redis.servers(ids, { ...server, minReplicas, priority: 7 }), op];
   // A missed deadline shows only when the server next runs.
   const requests = ids.map((id) => ({ at: 33 * period, node: 'op', request: redis.send(id, { type: 'ping' }) }));
   const victims = ids.slice(1, 1 + minReplicas);

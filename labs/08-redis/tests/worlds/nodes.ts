@@ -72,6 +72,9 @@ export function clusterOf(sizes: readonly number[], options: Parameters<typeof c
 
 export const scripted = (id: NodeId, period = PERIOD): NodePlan => ({ id, role: 'scripted', options: { period } });
 
+/** The scripted node `op`, where it only gives orders and plays no replica. */
+export const operator = (period = PERIOD): NodePlan => ({ ...scripted('op', period), role: 'operator' });
+
 export const majorityOf = (count: number): number => Math.floor(count / 2) + 1;
 
 /** What CLUSTER KEYSLOT says about the keys that the tests use. */

@@ -99,7 +99,7 @@ function system(hint: string, script: Script, setting: Setting = {}) {
     .gfsNodes(lab.gfsOptions(servers, replicas, isMasterFast ? longLease : {}))
     .map((it) => ({ ...it, clock: it.id === 'm' ? masterClock : { offset: START } }));
   const plan = {
-    nodes: [...nodes, { id: 'p', role: 'scripted' }],
+    nodes: [...nodes, { id: 'p', role: 'scriptedClient' }],
     network: { delay: DELAY, filters },
     until: 300 * PERIOD,
   };

@@ -267,7 +267,7 @@ function gfsWorld(draw: Draw, focus: Focus): PlannedWorld {
   const late = lateMessages(setting);
   const deadMax = Math.min(replicas.length - 1, servers.length - replicas.length);
   const dead = someOf(draw, servers, Math.min(pick([0, 1, 2]), deadMax), 'dies');
-  const nodes = [{ id: 'p', role: 'scripted' }, ...gfsNodes(options, clients)];
+  const nodes = [{ id: 'p', role: 'scriptedClient' }, ...gfsNodes(options, clients)];
   return {
     plan: {
       nodes: nodes.map((it) => ({ ...it, clock: clockOf(sequence, drift, it.id === 'm' ? 'grantor' : 'holder') })),

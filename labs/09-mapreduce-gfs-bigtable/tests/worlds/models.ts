@@ -14,7 +14,23 @@ import { application } from './jobs.ts';
 import { jobNodes, jobOptions } from './mapreduce.ts';
 import { type Operation, requestOf } from './tablet-clients.ts';
 
-const { ask, assume, delivered, end, heal, hold, may, never, output, reboot, release, sends, wait } = script;
+const {
+  ask,
+  assume,
+  crashInside,
+  delivered,
+  end,
+  heal,
+  hold,
+  may,
+  never,
+  output,
+  reboot,
+  release,
+  restart,
+  sends,
+  wait,
+} = script;
 
 type Counts = { [what: string]: number };
 
@@ -142,6 +158,40 @@ export const versionDuringLease = {
       PERIOD,
       's1 acknowledged record "b" after its secondary, s2, had reported version 3.',
     ),
+    end(),
+  ] satisfies Script,
+} as const;
+
+/** Once s3 reports that it has the copy, it becomes the secondary of s2. */
+const afterCopy: ScriptedStep[] = [
+  ...copying.slice(1),
+  { version: 3, reported: ['s2', 's3'], sends: [to('s2', lease(3, 's3'))] },
+];
+
+/** s3 crashes while it stores a copy. The master waits for the lease to end, so this needs no liberty. */
+export const copyCutOff = {
+  world: { plan: { nodes: withScriptedMaster(afterCopy), network: { delay: 1 }, until: 80 * PERIOD } },
+  script: [
+    wait(MOMENT),
+    masterSends('s1', lease(1, 's2')),
+    wait(MOMENT),
+    masterSends('s1', append('a')),
+    wait(2 * LEASE),
+    masterSends('s2', { type: 'newVersion', version: 2 }),
+    may(sends('s2', 'm', { type: 'heartbeat', version: 2 }), 3 * PERIOD),
+    hold({ type: 'copy' }),
+    [1, 2, 3].map((keep) => [
+      masterSends('s2', { type: 'clone', version: 2, to: 's3' }),
+      wait(PERIOD),
+      crashInside('s3', keep),
+      release({ type: 'copy' }),
+      wait(MOMENT),
+      restart('s3'),
+      wait(2 * PERIOD),
+    ]),
+    // A replica is judged when its status appears.
+    reboot('s3'),
+    wait(MOMENT),
     end(),
   ] satisfies Script,
 } as const;

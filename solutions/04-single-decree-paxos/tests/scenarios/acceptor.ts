@@ -36,10 +36,13 @@ export const acceptorScenarios: readonly Test[] = [
     ownRule: paxos.acceptorAnswers,
     world: paxos.calm(cast, 200),
     script: [
+      expectPromise('s1', 2),
       expectPromise('s2', 7),
       says('s1', 'a1', prepare(4)),
       wait(soon),
       says('s1', 'a1', accept(4, 'x')),
+      wait(soon),
+      says('s1', 'a1', accept(2, 'x')), // unlike the last one, this needs no liberty
       wait(soon),
       expectAcceptance('s2', 7, 'y', ['s2']),
     ],
@@ -69,6 +72,7 @@ export const acceptorScenarios: readonly Test[] = [
     ownRule: paxos.acceptorAnswers,
     world: paxos.calm(cast, 200),
     script: [
+      expectPromise('s2', 3),
       expectPromise('s1', 4),
       reboot('a1'),
       says('s2', 'a1', accept(3, 'x')),

@@ -85,11 +85,11 @@ export const askedScenarios: readonly Test[] = [
     world: calm({ proposers: 1, scripted: 1, learners: 1 }, 500),
     script: [
       hold({ to: 'l1', type: 'accepted' }),
-      paxos.proposesTo('a1', 1, 'x'),
-      paxos.proposesTo('a2', 1, 'x'),
-      ['a1', 'a2'].map((a) =>
+      hold({ from: 'l1' }), // or an early query could make p1 pre-empt s1
+      ['a1', 'a2'].map((a) => [
+        paxos.proposesTo(a, 1, 'x'),
         assume(sends(a, 'l1', { type: 'accepted' }), 5 * DELTA, `${a} did not accept proposal 1 (x).`),
-      ),
+      ]),
       discard({ to: 'l1' }),
       heal('late'),
       expect(
@@ -225,9 +225,10 @@ export const askedScenarios: readonly Test[] = [
     world: calm({ proposers: 1, scripted: 1, learners: 1, alsoScripted: 'learners' }, 500),
     script: [
       crash('a3'),
-      paxos.proposesTo('a1', 1, 'x'),
-      paxos.proposesTo('a2', 2, 'x'),
-      ['a1', 'a2'].map((a) => assume(sends(a, 's1', { type: 'accepted' }), soon, `${a} did not accept x.`)),
+      ['a1', 'a2'].map((a, place) => [
+        paxos.proposesTo(a, place + 1, 'x'),
+        assume(sends(a, 's1', { type: 'accepted' }), soon, `${a} did not accept x.`),
+      ]),
       says('l1', 'p1', query),
       assume(
         sends('p1', 'l1', { type: 'learned', value: 'x' }),

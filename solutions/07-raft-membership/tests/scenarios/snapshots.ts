@@ -11,6 +11,7 @@ const all = { checkQuorum: true, compactAfter: 1 };
 const FIVE = 's1 p1 p2 p3 p4';
 const FOUR = 'p1 p2 p3 p4';
 const promoted = [1, change(1, FIVE), 1, 1, 1];
+const removingP4 = leaderOf('p1', 1, [...promoted, change(1, 's1 p1 p2 p3')]);
 
 /**
  * The nth round: p1 leaves s1 a configuration, which the snapshot of p2 replaces. s1 crashes after n effects of
@@ -48,7 +49,9 @@ export const snapshotTests: readonly Test[] = [
     properties: [raft.snapshotInForce],
     world: raft.reliable(machines(FIVE, configuration(FOUR, 's1'), { all })),
     script: [
-      leaderOf('p1', 1, [...promoted, change(1, 's1 p1 p2 p3')])(0, 6, 5),
+      // The entries come before the commit, so that the situation also arises if they are sent one by one.
+      removingP4(0, 6),
+      removingP4(5, 6, 5),
       leaderOf('p2', 2, [...promoted, 2])(5, 6),
     ],
   }),

@@ -6,7 +6,7 @@ const { ask, crash, discard, heal, hold, may, reboot, restart, sendsMatching, wa
 const { copiesTo, judging, recovery, replicaOf, synchronise, write, LONG_ENOUGH, PERIOD } = redis;
 
 const three = ['a', 'b', 'c'];
-const operated = [...redis.servers(three, { backlog: 1 }), redis.scripted('op')];
+const operated = [...redis.servers(three, { backlog: 1 }), redis.operator()];
 
 const longHistory = { replId: 'long', offset: 2 ** 32 - 2, data: [], marks: [] };
 /** A played master has no history that these rules could compare with. */

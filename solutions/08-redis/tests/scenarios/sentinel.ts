@@ -126,7 +126,7 @@ export const secondFaults = [
     part: 'B',
     id: 'new-master-demoted',
     title: 'the master dies, and after time for a failover, its best replica is told to follow it again',
-    nodes: [...withSentinels(1, three), redis.scripted('op')],
+    nodes: [...withSentinels(1, three), redis.operator()],
     script: [masterDies, may(names('s1', 'b'), LONG_ENOUGH), synchronise, ask('op', replicaOf('b', 'a'))],
   }),
   recovery({

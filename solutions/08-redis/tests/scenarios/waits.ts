@@ -15,7 +15,7 @@ const request: SingleRequest = {
   ],
 };
 
-const nodes = [...redis.servers(['a', 'b'], { backlog: 2 }), redis.scripted('op')];
+const nodes = [...redis.servers(['a', 'b'], { backlog: 2 }), redis.operator()];
 const missesWrite = [synchronise, hold(copiesTo('b')), write('a', 1, 'x')];
 
 const waits = askedOnce(

@@ -33,7 +33,7 @@ function leaseScenario({ id, title, faults = [], filters = [], moments }: LeaseS
     node: 'p',
     request: { type: 'send', to: 'm', message: { type: 'locate', id: `locate${i}` } },
   }));
-  const nodes = [{ id: 'p', role: 'scripted' }, ...lab.gfsNodes(options, [])].map((it) => ({
+  const nodes = [{ id: 'p', role: 'scriptedClient' }, ...lab.gfsNodes(options, [])].map((it) => ({
     ...it,
     clock: { rate: it.id === 'm' ? 1 + drift : 1 - drift },
   }));

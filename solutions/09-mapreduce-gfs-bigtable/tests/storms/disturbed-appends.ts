@@ -21,7 +21,7 @@ function disturbedWorld(draw: Draw): PlannedWorld {
   );
   const healAt = 3.5 * TURN;
   const plan = {
-    nodes: [{ id: 'p', role: 'scripted' }, ...lab.gfsNodes(options)],
+    nodes: [{ id: 'p', role: 'scriptedClient' }, ...lab.gfsNodes(options)],
     network: { delay: DELAY, filters: turns.flatMap((it) => it.filters) },
     faults: turns.flatMap((it) => it.faults),
     requests: probes(starts, chunkservers),

@@ -58,7 +58,7 @@ function handOverWorld(draw: Draw): PlannedWorld {
   const requests = probes([...early, firstAt + 4 * PERIOD, firstAt + 16 * PERIOD], chunkservers);
   const startAt = pick([0, firstAt, firstAt, healAt]);
   const dead = pick(chunkservers);
-  const nodes = [{ id: 'p', role: 'scripted' }, ...lab.gfsNodes(options)];
+  const nodes = [{ id: 'p', role: 'scriptedClient' }, ...lab.gfsNodes(options)];
   return {
     plan: {
       nodes: nodes.map((it) => ({
