@@ -25,6 +25,7 @@ export { Backlog } from './rules/slowness.ts';
 export * from './rules/snapshots.ts';
 export * from './rules/stored-log.ts';
 export { inSnapshot } from './rules/subjects.ts';
+export { isSilent, unwritten } from './rules/unwritten.ts';
 export * from './rules/waits.ts';
 export * from './scenarios/liberties.ts';
 export type { Clients } from './worlds/clients.ts';

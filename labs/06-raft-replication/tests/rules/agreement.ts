@@ -2,7 +2,6 @@ import {
   type AppendEntries,
   type Entry,
   entryAt,
-  holds,
   isFromLeader,
   lastIndexOf,
   type RaftMessage,
@@ -10,6 +9,7 @@ import {
   termAt,
 } from '#lab/shared/raft';
 import { sameEntry } from './entries.ts';
+import { fits, type Unwritten } from './unwritten.ts';
 
 /** What a follower can know from the messages that the leader of `term` has sent it since its boot. */
 export class Agreement {
@@ -21,15 +21,16 @@ export class Agreement {
   /** The requests that did not match its log when they arrived. It may keep them until they do, as braft can. */
   private early: AppendEntries[] = [];
 
-  /** `log` is as it was before the message. */
-  receive(message: RaftMessage, log: StoredLog): void {
+  /** `server` is as it was before the message. */
+  receive(message: RaftMessage, server: Unwritten): void {
+    const { log } = server;
     if (message.term > this.term && isFromLeader(message))
       Object.assign(this, { term: message.term, agreed: 0, early: [] });
     if (message.term !== this.term) return;
     if (message.type === 'installSnapshot') this.learn(message.lastIncludedIndex, message.lastIncludedIndex);
     if (message.type === 'appendEntries') {
-      const { prevLogIndex, prevLogTerm, entries, leaderCommit } = message;
-      const matches = holds(log, prevLogIndex, prevLogTerm);
+      const { prevLogIndex, entries, leaderCommit } = message;
+      const matches = fits(message, server);
       this.learn(matches ? prevLogIndex + entries.length : 0, leaderCommit);
       if (!matches) this.early.push(message);
     }

@@ -191,7 +191,6 @@ const causesOfWrongChange = [
 export const changeAsAsked = nodeRule({
   id: 'change-as-asked',
   class: 'safety',
-  isGuarantee: true,
   rule: 'A leader changes the voters only as an unanswered, valid change asks.',
   source: 'thesis §4.1',
   cause: causesOfWrongChange,

@@ -34,12 +34,21 @@ const ignoresBase = violationKind(
     `${raft.describeConfiguration(it.expected)}.`,
 );
 
+/** What a server's status and log said when they were last compared, and what it has written since. */
+interface Compared {
+  shown: raft.Configuration | null;
+  expected: raft.Configuration | null;
+  index: number;
+  hasWritten: boolean;
+  isCut: boolean;
+}
+
 const inForce = (judged: Origin, rule: Rule & { readonly goal: string }) =>
   nodeRule({
     ...rule,
-    perNode: raft.storedLog,
-    /** `expected` and its `index` are as of the end of the last handler. */
-    memory: (): { expected: raft.Configuration | null; index: number; hasWritten: boolean; isCut: boolean } => ({
+    perNode: raft.unwritten,
+    memory: (): Compared => ({
+      shown: null,
       expected: null,
       index: 0,
       hasWritten: false,
@@ -50,18 +59,22 @@ const inForce = (judged: Origin, rule: Rule & { readonly goal: string }) =>
         memory.hasWritten = true;
         memory.isCut ||= (raft.truncated(fact, log) ?? Infinity) <= memory.index;
       },
-      handled({ node, ref, before, after }, { log, memory }) {
+      handled(handler, server) {
+        const { node, ref, before, after } = handler;
+        const { log, memory } = server;
         const shown = after.configuration;
-        const isAsBefore = before !== null && raft.sameConfiguration(before.configuration, shown);
+        const isAsBefore = memory.shown !== null && raft.sameConfiguration(memory.shown, shown);
         if (isAsBefore && !memory.hasWritten) return false;
         const expected = raft.configurationOf(log);
+        const isSame = raft.sameConfiguration(shown, expected);
+        if (!isSame && before !== null && raft.isSilent(handler, server)) return false;
         const index = raft.configurationIndexOf(log);
         const hasChanged = !raft.sameConfiguration(memory.expected ?? expected, expected);
         const isInSnapshot = index > 0 && index === log.snapshotIndex;
         const origin: Origin = isInSnapshot ? 'snapshot' : memory.isCut ? 'truncation' : 'append';
-        Object.assign(memory, { expected, index, hasWritten: false, isCut: false });
+        Object.assign(memory, { shown, expected, index, hasWritten: false, isCut: false });
         if (origin !== judged || (isAsBefore && !hasChanged)) return false;
-        if (raft.sameConfiguration(shown, expected)) return hasChanged || (before === null && isInSnapshot);
+        if (isSame) return hasChanged || (before === null && isInSnapshot);
         const showing = { node, isBoot: before === null, shown, expected };
         return new Violation(
           { facts: [ref], subject: { kind: 'status', ...differingList(shown, expected, 'configuration') } },

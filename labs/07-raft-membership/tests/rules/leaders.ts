@@ -5,7 +5,7 @@ import type { MembershipTypes } from '../protocol.ts';
 
 export const momentOf = ({ at, ref }: Pick<Facts['request'], 'at' | 'ref'>): raft.Moment => ({ began: at, at, ref });
 
-/** What a server knows in its latest term. */
+/** What a server knows in the latest term that it has led. */
 export class Leadership {
   /** By id. */
   readonly open = new Map<number, raft.OperatorRequest>();
@@ -21,7 +21,7 @@ export class Leadership {
   commitIndex = 0;
   /** As `raft.Server.resumed`. */
   resumed = 0;
-  /** The term of the leader whose message it is handling. */
+  /** The latest term whose leader has sent it a request. */
   follows = 0;
   /** The configuration before its latest change. */
   replaced: raft.Replaced | undefined;
@@ -31,6 +31,16 @@ export class Leadership {
     this.term = term;
     this.own = [];
     this.heard.clear();
+  }
+
+  /**
+   * Whether it has created this entry. Only the leader of a term creates entries of that term, whichever handler writes
+   * them. In the handler in which it wins, its status does not show that yet.
+   */
+  hasCreated(index: number, { term }: raft.Entry): boolean {
+    // A later leader may send it one of its old entries back.
+    if (term <= this.follows) return term === this.term && index > (this.own.at(-1)?.index ?? 0);
+    return true;
   }
 
   /** Whether a quorum has this index, along with an entry from this term. */
@@ -71,14 +81,14 @@ export const leaders: Tracker<Leader, MembershipTypes> = {
     deliver(fact, { leadership }) {
       const { from, message } = fact;
       leadership.matches.add(fact);
-      if (raft.isFromLeader(message)) leadership.follows = message.term;
+      if (raft.isFromLeader(message)) leadership.follows = Math.max(leadership.follows, message.term);
       const isSuccess = raft.acknowledged(message) > 0 || (message.type === 'appendReply' && message.success);
       if (isSuccess && message.term === leadership.term) leadership.heard.set(from, momentOf(fact));
     },
     write(fact, leader) {
       const added = raft.newlyAppended(fact, leader);
       leader.appending = undefined;
-      if (added === undefined || added.entry.term <= leader.leadership.follows) return;
+      if (added === undefined || !leader.leadership.hasCreated(added.index, added.entry)) return;
       leader.leadership.enter(added.entry.term);
       const { node, at, ref } = fact;
       const { index, entry } = added;
@@ -111,10 +121,9 @@ export const leaders: Tracker<Leader, MembershipTypes> = {
       leadership.unanswered.delete(value.id);
     },
     handled({ after }, { leadership }) {
-      if (after.role !== 'leader') leadership.open.clear();
-      leadership.enter(after.term);
+      if (after.role === 'leader') leadership.enter(after.term);
+      else leadership.open.clear();
       leadership.commitIndex = after.commitIndex;
-      leadership.follows = 0;
     },
     crash(_, leader) {
       raft.followCrash(leader);

@@ -12,8 +12,9 @@ const { nodeRule } = typed<MembershipTypes>();
 
 const isOutsider = ({ node, after }: raft.Handler): boolean => !raft.isVoter(statusIn(after).configuration, node);
 
-const isCommitted = ({ after }: raft.Handler, { log }: raft.Server): boolean =>
-  raft.configurationIndexOf(log) <= statusIn(after).commitIndex;
+/** Its status may show a removal that it has not written yet, and that cannot be committed. */
+const isRemovalCommitted = ({ node, after }: raft.Handler, { log }: raft.Server): boolean =>
+  !raft.isVoter(raft.configurationOf(log), node) && raft.configurationIndexOf(log) <= statusIn(after).commitIndex;
 
 const stepsDownEarly = violationKind(
   ({ node, index, commitIndex }: raft.AtIndex & { commitIndex: number }) =>
@@ -71,7 +72,9 @@ export const removedLeaderLeaves = nodeRule({
     handled: raft.eachHandler((handler, server) => {
       const { node, before } = handler;
       const isRemoved =
-        before.role === 'leader' && isOutsider(handler) && (server.memory !== null || isCommitted(handler, server));
+        before.role === 'leader' &&
+        isOutsider(handler) &&
+        (server.memory !== null || isRemovalCommitted(handler, server));
       const since = isRemoved ? (server.memory ?? handler) : null;
       server.memory = since;
       if (since === null || !raft.isOverdue(server.options.electionTimeoutMax, since, handler, server))

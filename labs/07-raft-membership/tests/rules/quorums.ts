@@ -175,7 +175,9 @@ export const onlyVotersStand = nodeRule({
       if (!raft.beginsTerm(handler)) return false;
       const { node, before, after } = handler;
       const { configuration, commitIndex } = statusIn(before);
-      if (raft.isVoter(configuration, node) || isLeaving(node, server.log, commitIndex)) return true;
+      // If only its log has it as a voter, it has yet to write its removal.
+      const isVoter = [configuration, raft.configurationOf(server.log)].some((it) => raft.isVoter(it, node));
+      if (isVoter || isLeaving(node, server.log, commitIndex)) return true;
       return raft.wrongStatus(
         handler,
         'term',
@@ -225,7 +227,8 @@ export const anybodyAnswered = nodeRule({
       if (message?.type !== 'requestVote' || isAmongVoters(handler) || raft.isAskedAgain(handler)) return false;
       if (raft.grantsVote(handler)) return true;
       const isIgnored = message.term > after.term && !raft.maySayNo(handler, server);
-      if (!(isIgnored || raft.isFree(handler, server))) return false;
+      const isCast = message.term === after.term && after.votedFor === from; // its reply may follow later
+      if (!(isIgnored || isCast || raft.isFree(handler, server))) return false;
       if (!raft.isUpToDate(message, raft.lastEntryOf(server.log))) return false;
       return raft.voteOwed(
         handler,

@@ -44,7 +44,9 @@ export const candidateAsks = nodeRule({
     handled: eachHandler((handler, server) => {
       const { node, before, after } = handler;
       if (!beginsTerm(handler)) {
-        const stands = after.role === 'candidate' || sentIn(handler, 'requestVote') !== undefined;
+        // A request may have waited in a queue until its election was over.
+        const asks = (sentIn(handler, 'requestVote')?.term ?? -1) >= after.term && !isDecided(handler);
+        const stands = after.role === 'candidate' || asks;
         if (!stands || before.role === 'candidate') return false;
         return wrongStatus(handler, 'term', { above: Math.max(before.term, after.term) }, campaignsInOldTerm(handler));
       }
@@ -209,6 +211,10 @@ export function wrongReport(handler: Handler, own: LogEnd, reported: RequestVote
   );
 }
 
+/** The server's term has a leader, so a request that it has queued cannot win, and its log may have changed since. */
+export const isDecided = ({ after }: Handler): boolean =>
+  after.role === 'leader' || (after.role === 'follower' && after.leader !== null);
+
 /** A candidate that reports less than it has only loses votes: see `freshLogAccepted`. */
 export const logReported = nodeRule({
   id: 'log-reported',
@@ -223,8 +229,7 @@ export const logReported = nodeRule({
     handled: eachHandler((handler, { log }) => {
       const { after } = handler;
       const sent = sentIn(handler, 'requestVote');
-      // A leader needed no vote, and may have appended since asking.
-      if (sent?.term !== after.term || after.role === 'leader') return false;
+      if (sent?.term !== after.term || isDecided(handler)) return false;
       const end = lastEntryOf(log);
       return isUpToDate(end, sent) ? end.lastLogIndex > 0 : wrongReport(handler, end, sent);
     }),

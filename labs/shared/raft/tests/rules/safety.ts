@@ -21,6 +21,7 @@ import {
   unstoredState,
 } from '../causes/votes.ts';
 import { describeState, hardStateOf, isFromLeader, isJudged, preparedState, type RaftTypes } from '../protocol.ts';
+import { type Cluster, isAlone } from './configurations.ts';
 import { figure2 } from './figure-2.ts';
 import { followCrash, followWrite, preparedLog, type Stored, termAt } from './stored-log.ts';
 
@@ -32,6 +33,16 @@ type Act = Facts<RaftTypes>['send' | 'status'];
 /** A message that should not have been sent, or a status that should not have said `leader`. */
 const subjectOf = (fact: Act): Subject =>
   'message' in fact ? { kind: 'send' } : { kind: 'status', path: ['role'], expected: { isNot: 'leader' } };
+
+/**
+ * The term that a server leads according to its status, if others have elected it. The only voter of a configuration
+ * needs no message to win, so its status may be ahead of its storage, and a crash may undo the win without a trace. It
+ * acts as leader once it sends a request.
+ */
+function electedIn({ node, after }: Facts<RaftTypes>['status']): number | undefined {
+  if (after?.role !== 'leader') return undefined;
+  return 'configuration' in after && isAlone(after.configuration as Cluster, node) ? undefined : after.term;
+}
 
 interface Leaders {
   [term: number]: { readonly node: NodeId; readonly ref: Ref };
@@ -67,8 +78,8 @@ export const electionSafety = property<Leaders>({
   initial: () => ({}),
   on: {
     status(leaders, fact) {
-      const status = fact.after;
-      return status?.role === 'leader' ? leads(leaders, fact, status.term) : leaders;
+      const term = electedIn(fact);
+      return term === undefined ? leaders : leads(leaders, fact, term);
     },
     send(leaders, fact) {
       const { message } = fact;
@@ -157,8 +168,10 @@ function followSend(votes: Votes, fact: Facts<RaftTypes>['send']) {
   return votedFor === undefined ? votes : casts(votes, fact, fact.message.term, votedFor);
 }
 
-const followStatus = (votes: Votes, fact: Facts<RaftTypes>['status']) =>
-  fact.after?.role === 'leader' ? casts(votes, fact, fact.after.term, fact.node) : votes;
+function followStatus(votes: Votes, fact: Facts<RaftTypes>['status']) {
+  const term = electedIn(fact);
+  return term === undefined ? votes : casts(votes, fact, term, fact.node);
+}
 
 const ofVotes = {
   id: 'one-vote-per-term',
@@ -345,7 +358,8 @@ export const survivesCrashes = property<DisksAndLogs>({
     },
     status(state, fact) {
       const { node, ref, before, after: status } = fact;
-      if (status?.role === 'leader') return state.isAlone ? state : relies(state, fact, status.term, node);
+      const term = electedIn(fact);
+      if (term !== undefined) return state.isAlone ? state : relies(state, fact, term, node);
       const stored = state.disks[node]?.latest;
       if (before !== null || status === null || stored === undefined) return state;
       state.exercised ||= stored.votedFor !== null;

@@ -3,7 +3,7 @@ import { causeOf, type Description, sentIn, typed, Violation, violationKind } fr
 import type { PreVote, RequestVote } from '../../messages.ts';
 import { misreportedLog, staleLogGranted, withheldVote } from '../causes/logs.ts';
 import { describeEnd, isUpToDate, type LogEnd, type RaftTypes } from '../protocol.ts';
-import { wrongReport } from './candidates.ts';
+import { isDecided, wrongReport } from './candidates.ts';
 import { grantsVote, type Handler, messageTo, wrongMessage, wrongVote } from './handlers.ts';
 import { eachHandler, type HandlerJudgement, maySayNo, type Server, serverWithLog } from './servers.ts';
 import { lastEntryOf, lastIndexOf } from './stored-log.ts';
@@ -151,7 +151,7 @@ export const freshLogAccepted = nodeRule({
   on: {
     handled: eachHandler((handler, server) => {
       const { message, after } = handler;
-      const sent = after.role === 'leader' ? undefined : (sentIn(handler, 'requestVote') ?? sentIn(handler, 'preVote'));
+      const sent = isDecided(handler) ? undefined : (sentIn(handler, 'requestVote') ?? sentIn(handler, 'preVote'));
       if (sent !== undefined && sent.term >= after.term) {
         const end = lastEntryOf(server.log);
         const isExact = sent.lastLogIndex === end.lastLogIndex && sent.lastLogTerm === end.lastLogTerm;
