@@ -17,6 +17,8 @@ export class Leadership {
   /** The entries that it has appended as leader. */
   own: (raft.Moment & { readonly index: number })[] = [];
   term = 0;
+  /** Whether it was no longer leading when this handler started. */
+  isOver = false;
   /** Its commitIndex when this handler started. */
   commitIndex = 0;
   /** As `raft.Server.resumed`. */
@@ -123,6 +125,7 @@ export const leaders: Tracker<Leader, MembershipTypes> = {
     handled({ after }, { leadership }) {
       if (after.role === 'leader') leadership.enter(after.term);
       else leadership.open.clear();
+      leadership.isOver = after.role !== 'leader';
       leadership.commitIndex = after.commitIndex;
     },
     crash(_, leader) {

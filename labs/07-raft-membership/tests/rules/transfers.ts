@@ -66,6 +66,8 @@ export const successorLevel = nodeRule({
   on: {
     send({ node, to, message, ref }, { log, leadership }) {
       if (message.type !== 'timeoutNow') return false;
+      // It may have queued the message while it was leading, and that is like a delay in the network.
+      if (leadership.isOver && message.term === leadership.term && leadership.unanswered.size > 0) return false;
       const configuration = raft.configurationOf(log);
       if (to === node || !raft.isVoter(configuration, to))
         return new Violation({ facts: [ref] }, tellsNonVoter({ node, to, configuration }));
