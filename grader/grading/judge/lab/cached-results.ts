@@ -86,9 +86,9 @@ export function keysOf(
   // The search for harm may use any storm or scenario, but no secret seed.
   const worlds = usable.flatMap((it) => (it.kind === 'storm' ? keyOf(it, 0) : it.kind === 'scenario' ? keyOf(it) : []));
   const searched = [job.parts, job.part, manifest.parts.map(({ harmSearch, bonus }) => [harmSearch, bonus])];
-  for (const { id } of manifest.parts) {
-    const hashOfAll = (kind: keyof Keys) => hashOf([id, searched, worlds.map((it) => it[kind])]);
-    keys.set(harmBatch(id), { text: hashOfAll('text'), code: hashOfAll('code') });
+  for (const batch of manifest.parts.flatMap(({ id }) => [harmBatch(id), harmBatch(id, true)])) {
+    const hashOfAll = (kind: keyof Keys) => hashOf([batch, searched, worlds.map((it) => it[kind])]);
+    keys.set(batch, { text: hashOfAll('text'), code: hashOfAll('code') });
   }
   return keys;
 }

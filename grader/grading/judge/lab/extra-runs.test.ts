@@ -81,6 +81,18 @@ describe('in a made-up lab', () => {
     expect(grade({ b: [seen(tidy)], b2: [seen(live)], a8: [seen(live)] }).points).toEqual([10, 20, 40]);
   });
 
+  test('a few points are worth only the first batches', () => {
+    const parts = job.manifest.parts.map((it) => (it.id === 'A' ? { ...it, points: { safe: 18, live: 2 } } : it));
+    expect(grade({ b: [seen(live, 40)] }).batches).toHaveLength(8);
+    expect(grade({ b: [seen(live, 40)] }, { manifest: { ...job.manifest, parts } }).batches).toEqual(['a1', 'a2']);
+  });
+
+  test('in a part that is capped for safety, the search replaces the blind ones', () => {
+    const parts = job.manifest.parts.map((it) => ({ ...it, harmSearch: { faults: [] } }));
+    expect(grade({ c: [seen(safe)] }).batches).toEqual(['c1', 'c2']);
+    expect(grade({ c: [seen(safe)] }, { manifest: { ...job.manifest, parts } }).batches).toEqual([]);
+  });
+
   describe('the search for harm', () => {
     const harm = { ...seen({ ...safe, isGuarantee: true }), afterSteps: ['safe'] };
     const doubtful = seen({ ...safe, capsOnlyWithHarm: true });

@@ -8,8 +8,9 @@
  * key would decide which parts are capped. There are three kinds, from the most directed to the least:
  *
  * - A safety violation starts a search for its harm (`runs/search-harm.ts`).
- * - A rule that is violated somewhere is looked for in the other storms that judge it, in all batches of extra runs.
- * - A rare failure may be a symptom of any bug, so every storm of that code gets the first few batches.
+ * - A rule that is violated somewhere is looked for in the other storms that judge it, the longer the more is at stake.
+ * - A rare failure may be a symptom of any bug, so every storm of that code gets the first few batches. In a part that
+ *   is capped for safety, the search does that job.
  */
 import { givenFiles } from '../../course/manifest.ts';
 import { filesOf, type Storm, type Suite, type Test } from '../../course/suite.ts';
@@ -19,14 +20,16 @@ import { onOneRule, type RuleVerdict, worstOf } from '../verdict.ts';
 import { hostOf, lacksHarm } from './harm.ts';
 import { runsOf, wantedTests } from './judge-tests.ts';
 import { extraBatchesOf, isHarmBatch, type LabJob, withImported } from './lab-job.ts';
-import { absorbs, hasEndlessRun, isAtStake, type JudgedTest, scoreParts } from './score.ts';
+import { costOf, hasEndlessRun, isAtStake, type JudgedTest, scoreParts } from './score.ts';
 import { withWaiting } from './stand-ins.ts';
 
 /** A failure is common if this share of its part's storm runs have it, or have another that is at least as serious. */
 const COMMON_SHARE = 1 / 5;
 
-/** How many batches look for symptoms that have not been seen yet. The first has the seeds of a local run. */
-const BLIND_BATCHES = 3;
+/** How many batches any doubt is worth. The first has the seeds of a local run. */
+const FIRST_BATCHES = 3;
+/** The other batches are run only if a cap is at stake, or more than this many points. */
+const FEW_POINTS = 5;
 
 /** A failure that is a reason for extra runs. */
 interface Trigger extends Pick<TestFailure, 'id' | 'verdict'> {
@@ -38,8 +41,8 @@ interface Trigger extends Pick<TestFailure, 'id' | 'verdict'> {
 /** Makes the further runs. Neither function is called for a program without a failure. */
 export interface Examiner {
   readonly batchOf: (storm: Storm, batch: number) => JudgedTest;
-  /** Undefined if the part allows no search. */
-  readonly harmIn: (part: string) => JudgedTest | undefined;
+  /** Undefined if the part allows no search. `isHarmShown`: it only has to connect that harm with a step. */
+  readonly harmIn: (part: string, isHarmShown: boolean) => JudgedTest | undefined;
 }
 
 /** `given`: the wanted tests by id. Returns the same, with the failures that further runs find. */
@@ -82,7 +85,7 @@ export function withExtraRuns(
     for (const part of parts.filter((it) => !searched.has(it.id) && lacksHarm(it, results))) {
       if (isUnfinished(hostOf(part.id, job.manifest)?.id, results)) continue;
       searched.add(part.id);
-      const harm = harmIn(part.id);
+      const harm = harmIn(part.id, Boolean(part.cap?.harm));
       harmSearchRuns += harm?.result.runs.tried ?? 0;
       if (harm !== undefined) return harm;
     }
@@ -128,12 +131,14 @@ function isInDoubt(
   const files = studentFilesOf(storm, job);
   const related = triggers.filter((it) => it.files.some((file) => files.includes(file)));
   if (related.length === 0) return false;
-  const isUncapped = parts.some(({ id, cap }) => id === storm.part && cap === null);
-  if (isUncapped && related.some(({ verdict }) => verdict === 'threw')) return true;
+  const cap = parts.find(({ id }) => id === storm.part)?.cap;
+  if (cap === null && related.some(({ verdict }) => verdict === 'threw')) return true;
   const atStake = storm.properties.filter((rule) => isAtStake(parts, storm.part, rule));
-  if (batch < BLIND_BATCHES && related.some(({ isRare }) => isRare)) return atStake.length > 0;
   const seen = atStake.filter((rule) => related.some(({ id }) => id === rule.id));
-  return seen.length > 0 && !absorbs(parts, storm.part, seen);
+  const isEarly = batch < FIRST_BATCHES;
+  if (costOf(parts, storm.part, seen) > (isEarly ? 0 : FEW_POINTS)) return true;
+  const isSearched = cap?.cause === 'safety' && hostOf(storm.part, job.manifest) !== undefined;
+  return isEarly && !isSearched && atStake.length > 0 && related.some(({ isRare }) => isRare);
 }
 
 /** A program that leaves out a bonus part need not reach a Todo, because it may ignore an option or a request. */

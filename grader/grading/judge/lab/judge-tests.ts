@@ -13,7 +13,7 @@ import { shareOf } from '../kinds/quick.ts';
 import type { Counterexample } from '../report.ts';
 import { type Origin, withTranscriptFields } from '../runs/counterexample.ts';
 import type { RunCache } from '../runs/run-cache.ts';
-import { type HarmSearch, searchHarm } from '../runs/search-harm.ts';
+import { type HarmSearch, harmBudgets, searchHarm } from '../runs/search-harm.ts';
 import { leftOut, type RuleVerdict, rejected, skipped, stopped } from '../verdict.ts';
 import type { Runner } from '../workers/guest-runner.ts';
 import { onAllRuns } from './cut-short.ts';
@@ -130,8 +130,14 @@ export function judgeBatch(
 }
 
 /** Searches for the harm of a part's safety violations. Undefined if it has no worlds for that. */
-export function judgeHarm(job: LabJob, suite: Suite, part: string, session: GradingSession): JudgedTest | undefined {
-  const batch = harmBatch(part);
+export function judgeHarm(
+  job: LabJob,
+  suite: Suite,
+  part: string,
+  isBrief: boolean,
+  session: GradingSession,
+): JudgedTest | undefined {
+  const batch = harmBatch(part, isBrief);
   const cached = job.cached?.get(batch);
   if (cached !== undefined) return { ...restored(cached, job), batch };
   const wanted = wantedTests(job, suite);
@@ -148,7 +154,8 @@ export function judgeHarm(job: LabJob, suite: Suite, part: string, session: Grad
   };
   const runner = session.runner();
   try {
-    const { found, runs } = searchHarm({ ...search, bounds: testJob.bounds, onRun }, runner);
+    const eventsMax = isBrief ? harmBudgets.brief : harmBudgets.usual;
+    const { found, runs } = searchHarm({ ...search, bounds: testJob.bounds, eventsMax, onRun }, runner);
     runner.engineNotes(); // an exception in a walk is not reported
     const test = found?.test ?? first;
     return { ...harmFoundIn({ test, visibility: visibilityOf(test, suite) }, runs, found?.failure), batch };

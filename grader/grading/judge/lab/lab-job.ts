@@ -27,7 +27,7 @@ export function extraBatchesOf(asked: Asked): number[] {
 
 /** The result of the search for harm in one part. It is that of the test in which harm was found, if any was. */
 export type HarmBatch = `harm in ${string}`;
-export const harmBatch = (part: string): HarmBatch => `harm in ${part}`;
+export const harmBatch = (part: string, isBrief = false): HarmBatch => `harm in ${part}${isBrief ? ', briefly' : ''}`;
 export const isHarmBatch = (batch: Batch | undefined): batch is HarmBatch => String(batch).startsWith(harmBatch(''));
 
 /** A further result of a test: a batch of its extra runs, its own runs again with this `Budget.onFlood`, or harm. */

@@ -59,7 +59,8 @@ export function reportOf(job: LabJob, suite: Suite, judged: readonly JudgedTest[
   };
   const batchOf = (test: Test, batch: Exclude<Batch, HarmBatch>) =>
     further(resultId(test.id, batch), () => judgeBatch(job, suite, test, batch, session));
-  const harmIn = (part: string) => further(harmBatch(part), () => judgeHarm(job, suite, part, session));
+  const harmIn = (part: string, isBrief: boolean) =>
+    further(harmBatch(part, isBrief), () => judgeHarm(job, suite, part, isBrief, session));
   const finished = withFloodsFinished(own, job, suite, batchOf);
   const { judged: searched, harmSearchRuns } = withExtraRuns(finished, job, suite, { batchOf, harmIn });
   const byId = withoutNeedlessExcuses(withWaiting(searched, job, suite));

@@ -17,7 +17,7 @@ import {
   withError,
   worstOf,
 } from '../verdict.ts';
-import { absorbs, hasEndlessRun, isAtStake, isOpen, type JudgedTest, openPoints, scoreParts, totals } from './score.ts';
+import { costOf, hasEndlessRun, isAtStake, isOpen, type JudgedTest, openPoints, scoreParts, totals } from './score.ts';
 
 const parts = [
   { id: 'A', points: { vote: 6, elect: 20, status: 4, style: 0 } },
@@ -499,14 +499,15 @@ test.each<[string, Findings, string[]]>([
   expect([...ofA, 'commit'].filter((id) => isAtStake(scored, part, ruleOf(id) as Rule))).toEqual(expected);
 });
 
-test.each<[Findings, string[], boolean]>([
-  [{}, ['status'], false],
-  [{ a1: { vote: wrong } }, ['status'], true],
-  [{ a1: { vote: wrong } }, ['status', 'elect'], false],
-  [{ a1: { elect: threw } }, ['status'], true],
-  [{ a1: { elect: threw } }, ['vote'], false],
-])('after %j, the cap of part A absorbs violations of %j: %j', (findings, ids, expected) => {
-  expect(absorbs(score(findings), 'A', ids.map(ruleOf) as Rule[])).toBe(expected);
+test.each<[Findings, string[], number]>([
+  [{}, ['status', 'elect'], 24],
+  [{}, ['vote'], Number.POSITIVE_INFINITY],
+  [{ a1: { vote: wrong } }, ['status'], 0],
+  [{ a1: { vote: wrong } }, ['status', 'elect'], 15],
+  [{ a1: { elect: threw } }, ['status'], 0],
+  [{ a1: { elect: threw } }, ['vote'], Number.POSITIVE_INFINITY],
+])('after %j, violations of %j in part A would cost %d', (findings, ids, expected) => {
+  expect(costOf(score(findings), 'A', ids.map(ruleOf) as Rule[])).toBe(expected);
 });
 
 test('violations of rules that are not at stake change no points', () => {

@@ -155,19 +155,21 @@ export function isAtStake(parts: readonly PartResult[], partId: string, rule: Pi
 }
 
 /**
- * Whether a part's cap takes so much that violations of all these rules together would cost nothing more. A safety
- * violation may still matter to the later parts, unless they inherit this cap.
+ * The most that violations of all these rules, in tests of this part, would cost it beyond what its cap takes already.
+ * Infinity if they would bring a new cap, or one that the later parts inherit.
  */
-export function absorbs(parts: readonly PartResult[], partId: string, rules: readonly Pick<Rule, 'id' | 'class'>[]) {
+export function costOf(parts: readonly PartResult[], partId: string, rules: readonly Pick<Rule, 'id' | 'class'>[]) {
   const part = parts.find(({ id }) => id === partId);
-  if (!part?.cap || (!isInherited(part.cap) && rules.some((rule) => rule.class === 'safety'))) return false;
+  if (part === undefined) return 0;
+  if (!isInherited(part.cap) && rules.some((rule) => rule.class === 'safety')) return Number.POSITIVE_INFINITY;
   const scored = [part, ...parts].flatMap(({ properties }) => properties);
-  const ids = new Set(rules.map(({ id }) => id));
-  const cost = sumOf(
-    [...ids].flatMap((id) => scored.find((it) => it.id === id) ?? []),
+  const ids = [...new Set(rules.map(({ id }) => id))];
+  const worth = sumOf(
+    ids.flatMap((id) => scored.find((it) => it.id === id) ?? []),
     'of',
   );
-  return pointsOf({ ...part, cap: null }) - cost >= part.cap.points;
+  const absorbed = pointsOf({ ...part, cap: null }) - part.points;
+  return Math.max(0, Math.min(worth - absorbed, part.points));
 }
 
 /** The most that a part with `of` points can earn after a safety violation. */

@@ -25,7 +25,7 @@ export interface HarmSearch {
   readonly tests: readonly (Storm | Scenario)[];
   readonly faults: readonly WalkFault[];
   readonly bounds: Bounds;
-  /** The events of all runs together. Default: `EVENTS_MAX`. */
+  /** The events of all runs together. Default: the usual of `harmBudgets`. */
   readonly eventsMax?: number | undefined;
   /** Forks every world at any point, instead of after a violated step. For checking that a safe program shows no harm. */
   readonly forksAnywhere?: boolean;
@@ -39,8 +39,8 @@ export interface HarmFound {
   readonly failure: TestFailure;
 }
 
-/** The events of all runs together. */
-const EVENTS_MAX = 600_000;
+/** The events of all runs together. `brief` is for a search on which no cap depends. */
+export const harmBudgets = { usual: 400_000, brief: 100_000 } as const;
 /** A run counts for more events than it has, because its world has to be built. Unfinished code ends many at once. */
 const surcharges = { run: 30, error: 500 } as const;
 /** A flood must not make the search slow: this many messages count as an event, and a run has at most so many. */
@@ -92,7 +92,7 @@ export function searchHarm(search: HarmSearch, runner: Runner): { found: HarmFou
     ? anyForks(worlds, search.faults, draw)
     : attempts(worlds, starts, search.faults, draw);
   for (const { world, walk, isScout } of all) {
-    if (events >= (search.eventsMax ?? EVENTS_MAX) || runs >= runsMax) break;
+    if (events >= (search.eventsMax ?? harmBudgets.usual) || runs >= runsMax) break;
     const { test, seed } = world;
     search.onRun(runs++, test);
     const run = { seed, choices: walkChoices(walk), eventsMax: eventsMaxOf(walk), messagesMax: MESSAGES_MAX };
