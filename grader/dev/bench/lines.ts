@@ -7,6 +7,7 @@ import { labFolders } from '../../grading/loader/labs.ts';
 import { loadMistakes, type Mistake } from '../../grading/loader/load-variants.ts';
 import type { Program } from '../../grading/loader/program.ts';
 import { readProgram } from '../../grading/loader/read-program.ts';
+import { editsSince } from '../../views/reports/edits.ts';
 import { whereToLook } from '../../views/reports/where-to-look.ts';
 import type { Benchmark, Say } from './timing.ts';
 
@@ -37,7 +38,8 @@ async function ranksOf(lab: string, { id, step }: Mistake): Promise<Ranks> {
   const faulty = faultyLines(program, readProgram(lab, { kind: 'after-step', id: step }));
   const before = Object.fromEntries(readProgram(lab, { kind: 'before-step', id: step }).files);
   const rankWith = (baselines: { files: typeof before }[]) => {
-    const shown = run ? whereToLook(run, { files: Object.fromEntries(program.files), baselines }).lines : [];
+    const files = Object.fromEntries(program.files);
+    const shown = run ? whereToLook(run, { files, since: editsSince(baselines, files) }).lines : [];
     const place = shown.findIndex((it) => faulty.some(({ file, line }) => it.file === file && it.line === line));
     return place < 0 ? Number.POSITIVE_INFINITY : place + 1;
   };

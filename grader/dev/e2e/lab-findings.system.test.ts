@@ -40,7 +40,7 @@ async function hangOf(lab: string, edits: [string, string][], asked: Asked) {
   const { programOf, reportOf } = gradingOf(lab);
   const program = programOf({ kind: 'solution' }, { 'leader.ts': edits });
   const run = (await reportOf({ program, ...asked })).failures[0]?.counterexample ?? expect.fail('No run fails.');
-  const { lines } = whereToLook(run, { files: Object.fromEntries(program.files), baselines: [] });
+  const { lines } = whereToLook(run, { files: Object.fromEntries(program.files) });
   return { cause: run.cause, sources: lines.map(({ source }) => source).join('\n') };
 }
 

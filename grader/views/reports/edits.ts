@@ -1,5 +1,6 @@
 /** Finds what a student has changed since an earlier version, apart from comments, layout and prints. */
 import { diffIndices } from 'node-diff3';
+import type { Baseline } from '../../grading/work/history.ts';
 import type { Texts } from '../../grading/work/lab.ts';
 import { type Token, tokensOf } from './tokens.ts';
 
@@ -109,4 +110,18 @@ function mostSimilar({ tokens: old }: CodeLine, lines: readonly CodeLine[]): Cod
   };
   const lengths = lines.map(common);
   return lines[lengths.indexOf(Math.max(...lengths))];
+}
+
+export interface Edits {
+  readonly baseline: Baseline;
+  readonly edits: readonly EditedLine[];
+}
+
+/** The edits since the first of these baselines from which the program differs. Undefined if there is none. */
+export function editsSince(baselines: readonly Baseline[], files: Texts): Edits | undefined {
+  for (const baseline of baselines) {
+    const edits = editsBetween(baseline.files, files);
+    if (edits.length > 0) return { baseline, edits };
+  }
+  return undefined;
 }

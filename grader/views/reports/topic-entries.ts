@@ -18,6 +18,7 @@ import {
   titleWords,
 } from './counterexample.ts';
 import { diagnosticEntries } from './diagnostics.ts';
+import { editsSince } from './edits.ts';
 import { type Entry, entry } from './entries.ts';
 import { failureLines } from './failure-lines.ts';
 import { harmEntries } from './harm.ts';
@@ -35,6 +36,11 @@ export interface ReportNotes {
   readonly files?: Texts | undefined;
   /** By the id of a step or a part: the earlier versions with which to compare its failure, the best first. */
   readonly baselines?: { readonly [id: string]: readonly Baseline[] } | undefined;
+}
+
+export interface Comparing {
+  /** Without it, the baselines are ignored. */
+  readonly editsSince?: typeof editsSince | undefined;
 }
 
 export interface TopicEntries {
@@ -60,11 +66,19 @@ export const demonstrationEntries = (run: Counterexample): TopicEntries => ({
   about: readEntries(run),
 });
 
-/** The report and the topic must be `sanitised` already. `engine`: the name of what ran the program. */
-export function topicEntries(
+/** The report and the topic must be `sanitised` already. */
+export const topicEntries = (
   report: GradeReport,
   topic: Exclude<Topic, { kind: 'problems' }>,
-  { engineNotes = [], typeErrors = [], files, baselines = {} }: ReportNotes,
+  notes: ReportNotes,
+  style: Pick<Style, 'unicode' | 'ellipsis'>,
+): TopicEntries => topicEntriesWith(report, topic, { ...notes, editsSince }, style);
+
+/** For a page, which is smaller without `editsSince` if it never has baselines. `engine`: what ran the program. */
+export function topicEntriesWith(
+  report: GradeReport,
+  topic: Exclude<Topic, { kind: 'problems' }>,
+  { engineNotes = [], typeErrors = [], files, baselines = {}, editsSince }: ReportNotes & Comparing,
   style: Pick<Style, 'unicode' | 'ellipsis'>,
   engine = 'Node.js',
 ): TopicEntries {
@@ -73,7 +87,7 @@ export function topicEntries(
     entry.sentence(`${engine} says`, sanitised(engineNotes.find((it) => it.failure === id)?.text, style.unicode));
   const versionsFor = (id: string, diagnostics: readonly Entry[]): Versions => ({
     files,
-    baselines: baselines[id],
+    since: files && editsSince?.(baselines[id] ?? [], files),
     warnings: diagnostics.flatMap((it) => (it.kind === 'source' ? { line: 0, ...it.place } : [])),
   });
   switch (topic.kind) {

@@ -8,14 +8,14 @@ import { SHOWN_LINES_MAX, type SliceLine, type SourceLine } from '../../engine/t
 import type { Counterexample } from '../../grading/judge/report.ts';
 import type { Baseline } from '../../grading/work/history.ts';
 import type { Texts } from '../../grading/work/lab.ts';
-import { type EditedLine, editsBetween } from './edits.ts';
+import type { Edits } from './edits.ts';
 import type { ShownLine } from './entries.ts';
 import { mayHaveRun, shortName, unreachedIn } from './executed.ts';
 
-/** The program that fails, and the versions with which to compare it, the best first. */
+/** The program that fails, and how it differs from an earlier version. */
 export interface Versions {
   readonly files?: Texts | undefined;
-  readonly baselines?: readonly Baseline[] | undefined;
+  readonly since?: Edits | undefined;
   /** The lines of the warnings and the type error that are shown with the failure. */
   readonly warnings?: readonly SourceLine[] | undefined;
 }
@@ -60,10 +60,10 @@ const keyOf = ({ file, line }: SourceLine): string => `${file}:${line}`;
 /** `step`: the one that fails, if any does. */
 export function whereToLook(
   run: Counterexample,
-  { files, baselines = [], warnings = [] }: Versions = {},
+  { files, since, warnings = [] }: Versions = {},
   step?: string,
 ): WhereToLook {
-  const { baseline, edits } = editsOf(files, baselines);
+  const { baseline, edits = [] } = since ?? {};
   const isRegression = baseline?.passed !== undefined && baseline.passed === step;
   const candidates = executedLines(run);
   const gain = (line: SourceLine | undefined, amount: number) => {
@@ -102,18 +102,6 @@ export function whereToLook(
   const idle = functions.filter((it) => !uncalled.includes(it)).map(({ name }) => name);
   // Since the start of a lab, most functions are new, and a short run needs few of them.
   return { lines, baseline, isRegression, idle: baseline?.passed === undefined ? [] : idle };
-}
-
-/** The first baseline from which the program differs. */
-function editsOf(
-  files: Texts | undefined,
-  baselines: readonly Baseline[],
-): { baseline?: Baseline; edits: readonly EditedLine[] } {
-  for (const baseline of files === undefined ? [] : baselines) {
-    const edits = editsBetween(baseline.files, files ?? {});
-    if (edits.length > 0) return { baseline, edits };
-  }
-  return { edits: [] };
 }
 
 /** The lines of the slice, and the others that ran, each with the last thing that it did. */

@@ -7,6 +7,7 @@ import type { Diagnostics } from '../../grading/diagnostics/type-checker.ts';
 import type { GradeReport } from '../../grading/judge/report.ts';
 import { lineAfterEdits } from '../../views/reports/code-marks.ts';
 import { withWarnings } from '../../views/reports/diagnostics.ts';
+import { editsSince } from '../../views/reports/edits.ts';
 import { headlineOf } from '../../views/reports/headline.ts';
 import { isBlocked } from '../../views/reports/problems.ts';
 import { scoreWords } from '../../views/reports/text.ts';
@@ -122,6 +123,7 @@ export class LabPage {
     this.playground = hasPlayground ? new PlaygroundView(panes.element('playground'), options) : undefined;
     this.playground?.setVisible(false);
     this.reportView = new ReportView(results, panes.element('run'), {
+      editsSince,
       ...links,
       openSource: (place) => this.openSource(this.afterEdits(place)),
       scrollCode: (place, isOutlined) => workspace.scrollTo(this.afterEdits(place), isOutlined),

@@ -1,10 +1,10 @@
 /** What a `ReportView` is given, and what it may ask of the page around it. */
 import type { SourceLine } from '../../engine/trace/provenance.ts';
 import type { GradeReport } from '../../grading/judge/report.ts';
-import type { ReportNotes } from '../../views/reports/topic-entries.ts';
+import type { Comparing, ReportNotes } from '../../views/reports/topic-entries.ts';
 import type { Topic } from '../../views/reports/topics.ts';
 
-export interface ShownReport extends ReportNotes {
+export interface ShownReport extends ReportNotes, Comparing {
   readonly report: GradeReport;
   /** Where the counterexamples were saved, for the commands that replay them. Default: they were not saved. */
   readonly runsFolder?: string | undefined;
@@ -26,7 +26,7 @@ export interface Hints {
 }
 
 /** What a host cannot do is left out, or is shown as a command or a path. */
-export interface ReportHost {
+export interface ReportHost extends Comparing {
   /** Brings the Run pane to the front. */
   revealRun(): void;
   /**

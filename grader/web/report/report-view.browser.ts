@@ -115,7 +115,7 @@ export class ReportView {
       this.item = undefined;
       // A worker's message can hold more than JSON can, such as something that lit-html would take for a template.
       const { files, ...data }: ShownReport = JSON.parse(JSON.stringify({ ...given, baselines: undefined }));
-      this.shown = { ...sanitised(data, true), files, baselines: given.baselines };
+      this.shown = { ...sanitised(data, true), files, baselines: given.baselines, editsSince: this.host.editsSince };
       const { report } = this.shown;
       const isAwaited = this.opening !== undefined && this.opening === openedTest(report);
       if (given.report.tests !== this.grading) this.follow(this.shown, before, isAwaited);

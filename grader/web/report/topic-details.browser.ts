@@ -10,7 +10,7 @@ import type { Run } from '../../views/reports/event-filter.ts';
 import { runOfTopic } from '../../views/reports/opened-run.ts';
 import { problemsOf } from '../../views/reports/problems.ts';
 import { plainPage, plural, styleOf } from '../../views/reports/style.ts';
-import { type TopicEntries, topicEntries } from '../../views/reports/topic-entries.ts';
+import { type TopicEntries, topicEntriesWith } from '../../views/reports/topic-entries.ts';
 import { failureOf, type Topic } from '../../views/reports/topics.ts';
 import { listing } from './listing.browser.ts';
 import type { ShownReport } from './report-host.ts';
@@ -26,7 +26,7 @@ const knownEntries = new WeakMap<ShownReport, Map<string, TopicEntries>>();
 function entriesOf(shown: ShownReport, topic: Exclude<Topic, { kind: 'problems' }>): TopicEntries {
   const known = knownEntries.get(shown) ?? new Map<string, TopicEntries>();
   const key = `${topic.kind} ${topic.id}`;
-  const entries = known.get(key) ?? topicEntries(shown.report, topic, shown, styleOf(plainPage), 'JavaScript');
+  const entries = known.get(key) ?? topicEntriesWith(shown.report, topic, shown, styleOf(plainPage), 'JavaScript');
   knownEntries.set(shown, known.set(key, entries));
   return entries;
 }
