@@ -47,15 +47,24 @@ export const partD = testsOf('D', certificates);
 /** The scripted sites p1, p2, … belong to the test, and no rule judges them. */
 export const isScripted = (id: NodeId): boolean => id.startsWith('p');
 
-function withScripted({ id, message, roles }: Protocol): Protocol {
+function withScripted({ id, message, roles }: Protocol, isClient = false): Protocol {
   const request = Type.Union([
     tagged('send', { to: Type.String(), message }),
     tagged('hot', { entries: Type.Array(gossip.Entry) }),
   ]);
-  return { id, message, roles: { ...roles, scripted: roleOf('Scripted', { isPlayed: true, request }) } };
+  return {
+    id,
+    message,
+    roles: { ...roles, scripted: { ...roleOf('Scripted', { isPlayed: true, request }), isClient } },
+  };
 }
 
 export const scriptedA = testsOf('A', withScripted(mail));
 export const scriptedB = testsOf('B', withScripted(exchanges));
 export const scriptedC = testsOf('C', withScripted(rumours));
 export const scriptedD = testsOf('D', withScripted(certificates));
+
+/** In these, a scripted site only supplies the entries with which the program's own sites begin, so it is no peer. */
+export const fedB = testsOf('B', withScripted(exchanges, true));
+export const fedC = testsOf('C', withScripted(rumours, true));
+export const fedD = testsOf('D', withScripted(certificates, true));

@@ -129,10 +129,10 @@ const long = (id: string, options: Copies['options']): Copies => ({
   changed: longKeys,
 });
 
-const inB = { tests: gossip.scriptedB, properties: [gossip.converges, ...anyCopy, gossip.checksumFirst] };
-const inC = { tests: gossip.scriptedC, properties: [gossip.everywhereInTheEnd, ...anyCopy] };
+const inB = { tests: gossip.fedB, properties: [gossip.converges, ...anyCopy, gossip.checksumFirst] };
+const inC = { tests: gossip.fedC, properties: [gossip.everywhereInTheEnd, ...anyCopy] };
 const inD = {
-  tests: gossip.scriptedD,
+  tests: gossip.fedD,
   properties: [gossip.converges, gossip.staysDeleted, gossip.nothingInvented, gossip.accurateReports],
 };
 const backed = gossip.table1(1, { antiEntropy: 1 });
