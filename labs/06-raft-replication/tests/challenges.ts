@@ -32,13 +32,13 @@ export const nothingIsLost = nodeRule({
   cause: 'The later leader was elected without the entry.',
   lecture: '06-raft-replication/notes.md#why-nothing-is-lost',
   goal: 'two terms have a leader',
-  perNode: raft.storedLog,
+  perNode: raft.leadingLog,
   shared: (): Decisions => ({ wins: {}, commits: {} }),
   on: {
-    status(fact, { log }, decisions) {
-      if (!raft.hasLed(fact)) return false;
-      const { node, ref, before, after } = fact;
-      const { term, commitIndex: index } = after;
+    status({ node, ref, before, after }, { log, newer }, decisions) {
+      const term = raft.termLed({ before, after, message: newer });
+      if (term === undefined) return false;
+      const index = after.commitIndex;
       decisions.wins[term] ??= { node, term, ref, log: raft.copyOf(log) };
       const entryTerm = index > (before?.commitIndex ?? 0) ? raft.termAt(log, index) : undefined;
       if (entryTerm !== undefined) decisions.commits[term] = { node, term, ref, index, entryTerm };

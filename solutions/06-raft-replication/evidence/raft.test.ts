@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { gradingOf } from '#dev/edited-solution';
 import { allTests, carryOver, correctPrograms, loadManifest, loadSuite, type Storm, withoutRemarks } from '#grading';
+import { termLed } from '#lab/06-raft-replication';
 
 const lab = '06-raft-replication';
 const { programOf, reportOf } = gradingOf(lab);
@@ -16,6 +17,17 @@ test.each([
 ])('%s fails in %s within 40 events', async (id, test) => {
   const { failures } = await reportOf({ program: programOf({ kind: 'variant', id }), test });
   expect(failures[0]?.counterexample?.events.length).toBeLessThanOrEqual(40);
+});
+
+test.each([
+  ['steps down in its term', 2, { term: 2 }, 2],
+  ['steps down into the next term on a reply', 3, { term: 2 }, 2],
+  ['steps down into the next term on a timer', 3, null, 2],
+  ['adopts the next term from a message', 3, { term: 3 }, undefined],
+  ['adopts a newer term, and then starts another', 4, { term: 3 }, undefined],
+])('a leader of term 2 is judged as such unless it is deposed: it %s', (_, term, message, led) => {
+  const before = { role: 'leader', term: 2, votedFor: 's1', leader: 's1' } as const;
+  expect(termLed({ before, after: { ...before, role: 'follower', term, leader: null }, message })).toBe(led);
 });
 
 test('part A earns its points without durable entries, hints, replies and reads', async () => {

@@ -41,6 +41,12 @@ test.each([
   expect(report.points + report.bonus).toBe(points);
 });
 
+test('a leader may commit in the handler in which it steps down into the next term', async () => {
+  const program = programOf({ kind: 'variant', id: 'leaves-into-next-term' });
+  const { failures } = await reportOf({ program, test: 'outsider-leaves' });
+  expect(failures.map(({ id }) => id)).toEqual(['earlier-liveness-kept']);
+});
+
 test('the model check finds the 2015 counterexample, and the report draws it', async () => {
   const program = programOf({ kind: 'variant', id: 'no-own-commit' });
   const counterexample = (await reportOf({ program, test: 'rival-changes', show: 'all' })).failures.find(

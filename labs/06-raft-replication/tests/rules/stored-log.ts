@@ -52,11 +52,50 @@ export const acknowledged = (message: raft.RaftMessage | null): number =>
 /** What is absent while a follower does not answer its leader, or does not acknowledge enough. */
 export const acknowledgement: Absence = { kind: 'send', types: ['appendReply', 'snapshotReply'] };
 
+/** A handler, as far as `termLed` needs to know it. */
+interface Steps extends Pick<Facts<raft.RaftTypes>['status'], 'before' | 'after'> {
+  readonly message: { readonly term: number } | null;
+}
+
 /**
- * Whether the server leads at the end of this handler, or stepped down voluntarily during it, as a removed leader does.
+ * The term in which the server acts as leader in this handler, if it does. One handler may take several steps: a leader
+ * may commit, step down voluntarily, and even move to the next term, as in LogCabin. What it did is still judged in the
+ * term that it led. A leader that adopts a message's newer term is deposed first, so it handles that one as a follower.
  */
-export const hasLed = ({ before, after }: Pick<RaftFacts['status'], 'before' | 'after'>): boolean =>
-  after.role === 'leader' || (before?.role === 'leader' && before.term === after.term);
+export function termLed({ before, after, message }: Steps): number | undefined {
+  if (after?.role === 'leader') return after.term;
+  if (before?.role !== 'leader') return undefined;
+  const isDeposed = message !== null && message.term > before.term && after?.term !== before.term;
+  return isDeposed ? undefined : before.term;
+}
+
+interface Leading extends raft.Stored {
+  /** The term that it led when this handler started. */
+  leads: number | null;
+  /** Its latest message, if that has a newer term than the one that it leads. No other matters to `termLed`. */
+  newer: Steps['message'];
+}
+
+/** As `storedLog`, for a rule that needs `termLed` in model checks, where it sees a status but no whole handler. */
+export const leadingLog: Tracker<Leading, raft.RaftTypes> = {
+  watches: raft.isJudged,
+  initial: (node, context) => ({ ...storedLog.initial(node, context), leads: null, newer: null }),
+  after: {
+    write: storedLog.after.write,
+    deliver({ message: { term } }, server) {
+      server.newer = term > (server.leads ?? Infinity) ? { term } : null;
+    },
+    status({ after }, server) {
+      server.leads = after?.role === 'leader' ? after.term : null;
+      server.newer = null;
+    },
+    crash(_, server) {
+      raft.followCrash(server);
+      server.leads = null;
+      server.newer = null;
+    },
+  },
+};
 
 /** A configuration, and the index and term of the entry that has replaced it. */
 export interface Replaced {

@@ -5,7 +5,7 @@
  */
 import { sentIn, type Tracker } from '#course';
 import * as raft from '#lab/shared/raft';
-import { type RaftFacts, storedLog } from './stored-log.ts';
+import { type RaftFacts, storedLog, termLed } from './stored-log.ts';
 
 export interface Unwritten extends raft.Stored {
   /** The requests since its last reply that it could accept. It may not have written them yet. */
@@ -57,8 +57,7 @@ export const unwritten: Tracker<Unwritten, raft.RaftTypes> = {
     handled(handler, server) {
       const { after, sends } = handler;
       if (server.accepted.length > 0 && repliesToLeader(handler)) server.accepted = [];
-      if (after?.role === 'leader') server.led = after.term;
-      else if (sends.length > 0) server.led = null;
+      server.led = termLed(handler) ?? (sends.length > 0 ? null : server.led);
       server.term = after?.term ?? 0;
       server.hasResult = false;
     },

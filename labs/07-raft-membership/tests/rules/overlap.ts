@@ -74,6 +74,15 @@ function apart(first: Win | Commit, second: Win | Commit, servers: readonly Node
   );
 }
 
+/** The votes and acknowledgements that a server has received in `term`. */
+interface Received {
+  readonly term: number;
+  readonly votes: { [from: NodeId]: true };
+  readonly matches: { [from: NodeId]: number };
+}
+
+const nothingReceived = (term: number): Received => ({ term, votes: {}, matches: {} });
+
 export const quorumsOverlap = nodeRule({
   id: 'quorums-overlap',
   class: 'safety',
@@ -85,13 +94,8 @@ export const quorumsOverlap = nodeRule({
   cause: [causeOf(decidesApart, disjointQuorums)],
   lecture: 'why-it-is-safe',
   goal: 'two terms have a leader',
-  perNode: raft.storedLog,
-  /** The votes and acknowledgements that it has received in `term`. */
-  memory: (): { term: number; votes: { [from: NodeId]: true }; matches: { [from: NodeId]: number } } => ({
-    term: 0,
-    votes: {},
-    matches: {},
-  }),
+  perNode: raft.leadingLog,
+  memory: () => nothingReceived(0),
   shared: ({ nodes }): Decisions => ({ servers: nodes, wins: {}, commits: {} }),
   on: {
     deliver({ from, message }, { memory }) {
@@ -100,22 +104,23 @@ export const quorumsOverlap = nodeRule({
       if (index > (memory.matches[from] ?? 0)) memory.matches[from] = index;
       if (message.type === 'voteReply' && message.granted) memory.votes[from] = true;
     },
-    status(fact, { log, memory }, { servers, wins, commits }) {
-      const { node, ref, before, after } = fact;
-      const { term, commitIndex: index } = after;
-      if (term !== memory.term) Object.assign(memory, { term, votes: {}, matches: {} });
-      if (!raft.hasLed(fact)) return false;
+    status({ node, ref, before, after }, { log, newer, memory }, { servers, wins, commits }) {
+      const index = after.commitIndex;
+      const term = raft.termLed({ before, after, message: newer });
+      const { votes, matches } = term === memory.term ? memory : nothingReceived(after.term);
+      if (after.term !== memory.term) Object.assign(memory, nothingReceived(after.term));
+      if (term === undefined) return false;
       const { configuration } = before ?? after;
       const made: (Win | Commit)[] = [];
       const carriers = (has: (id: NodeId) => boolean) => servers.filter((id) => id === node || has(id));
       if (before?.role !== 'leader') {
         const copy = raft.copyOf(log);
-        made.push({ node, term, ref, configuration, carriers: carriers((id) => id in memory.votes), log: copy });
+        made.push({ node, term, ref, configuration, carriers: carriers((id) => id in votes), log: copy });
       }
       const entryTerm = index > (before?.commitIndex ?? 0) ? raft.termAt(log, index) : undefined;
       if (entryTerm !== undefined) {
         const counted = raft.configurationIndexOf(log) <= index ? after.configuration : configuration;
-        const having = carriers((id) => (memory.matches[id] ?? 0) >= index);
+        const having = carriers((id) => (matches[id] ?? 0) >= index);
         made.push({ node, term, ref, configuration: counted, carriers: having, index, entryTerm });
       }
       for (const decision of made) {
