@@ -123,7 +123,7 @@ export const PartResult = Type.Object(
     /** What costs, conventions and rules with `isOnlyWithOurPeers` would take beyond their limit. Absent if 0. */
     refund: Type.Optional(Type.Integer()),
     cap: nullable(Cap),
-    /** The violated protocol steps that would cap the part if a run showed their harm. Absent if there are none. */
+    /** The violated steps that would cap the part if its tests showed their harm. Absent if there are none. */
     uncappedSteps: Type.Optional(Ids),
   },
   closed,

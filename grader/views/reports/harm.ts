@@ -57,7 +57,9 @@ export function unshownHarmWords(report: GradeReport): string[] {
   if (asked.test !== null) return [];
   const parts = report.parts.filter(({ id }) => !unstarted.includes(id) && !lesson?.waiting.includes(id));
   const caps = [...new Set(parts.flatMap(capSentence))];
-  const steps = [...new Set(parts.flatMap(({ uncappedSteps = [] }) => uncappedSteps))];
+  // A later part's tests may show the harm. That part is then capped, and the report shows why.
+  const isHarmless = (step: string) => !report.failures.some(({ id, harm }) => id === step && harm !== undefined);
+  const steps = [...new Set(parts.flatMap(({ uncappedSteps = [] }) => uncappedSteps))].filter(isHarmless);
   if (caps.length + steps.length === 0) return [];
   const isFull = seeds.kind !== 'quick';
   const mayBeHidden = isFull && report.harmSearchRuns === undefined && isUnfinished(report);

@@ -81,6 +81,11 @@ describe('in a made-up lab', () => {
     expect(grade({ b: [seen(tidy)], b2: [seen(live)], a8: [seen(live)] }).points).toEqual([10, 20, 40]);
   });
 
+  test('a rule that cannot cap is not looked for once its points are lost', () => {
+    const everywhere = { a: [seen(safe, 40)], b: [seen(safe, 40)] };
+    expect(grade(everywhere, { manifest: { ...job.manifest, safetyCap: 100 } }).batches).toEqual([]);
+  });
+
   test('a few points are worth only the first batches', () => {
     const parts = job.manifest.parts.map((it) => (it.id === 'A' ? { ...it, points: { safe: 18, live: 2 } } : it));
     expect(grade({ b: [seen(live, 40)] }).batches).toHaveLength(8);

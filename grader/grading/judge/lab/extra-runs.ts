@@ -9,11 +9,11 @@
  *
  * - A safety violation starts a search for its harm (`runs/search-harm.ts`).
  * - A rule that is violated somewhere is looked for in the other storms that judge it, the longer the more is at stake.
- * - A rare failure may be a symptom of any bug, so every storm of that code gets the first few batches. In a part that
- *   is capped for safety, the search does that job.
+ * - A rare failure may be a symptom of any bug, so every storm of that code gets the first few batches. A part that is
+ *   capped for safety gets none of those in a lab with a search, which looks for its most valuable symptoms.
  */
 import { givenFiles } from '../../course/manifest.ts';
-import { filesOf, type Storm, type Suite, type Test } from '../../course/suite.ts';
+import { filesOf, type Rule, type Storm, type Suite, type Test } from '../../course/suite.ts';
 import { failingSeedOf, severityOf, type TestFailure } from '../kinds/test-failure.ts';
 import type { PartResult } from '../report.ts';
 import { onOneRule, type RuleVerdict, worstOf } from '../verdict.ts';
@@ -121,6 +121,12 @@ const canContinue = (storm: JudgedTest | undefined): boolean =>
 const studentFilesOf = (test: Test, { manifest, imports }: LabJob): string[] =>
   withImported(filesOf(test), imports).filter((file) => !givenFiles(manifest).includes(file));
 
+/** For the points, a safety rule that cannot cap is like any other. */
+const asScored = (rule: Rule, { manifest }: LabJob): Pick<Rule, 'id' | 'class'> =>
+  rule.class === 'safety' && (rule.capsOnlyWithHarm || manifest.safetyCap === 100)
+    ? { ...rule, class: 'result' }
+    : rule;
+
 /** Whether this batch of the storm could change the points. */
 function isInDoubt(
   { storm, batch }: { readonly storm: Storm; readonly batch: number },
@@ -133,12 +139,12 @@ function isInDoubt(
   if (related.length === 0) return false;
   const cap = parts.find(({ id }) => id === storm.part)?.cap;
   if (cap === null && related.some(({ verdict }) => verdict === 'threw')) return true;
-  const atStake = storm.properties.filter((rule) => isAtStake(parts, storm.part, rule));
+  const atStake = storm.properties.map((rule) => asScored(rule, job)).filter((it) => isAtStake(parts, storm.part, it));
   const seen = atStake.filter((rule) => related.some(({ id }) => id === rule.id));
   const isEarly = batch < FIRST_BATCHES;
   if (costOf(parts, storm.part, seen) > (isEarly ? 0 : FEW_POINTS)) return true;
-  const isSearched = cap?.cause === 'safety' && hostOf(storm.part, job.manifest) !== undefined;
-  return isEarly && !isSearched && atStake.length > 0 && related.some(({ isRare }) => isRare);
+  const isLeftToSearch = cap?.cause === 'safety' && hostOf(storm.part, job.manifest) !== undefined;
+  return isEarly && !isLeftToSearch && atStake.length > 0 && related.some(({ isRare }) => isRare);
 }
 
 /** A program that leaves out a bonus part need not reach a Todo, because it may ignore an option or a request. */
@@ -171,7 +177,7 @@ function triggersIn(
     .filter(({ test, failure }) => failure.id !== 'endless' || !alwaysFloods(test))
     .filter(({ test, failure }) => mayDependOnSeeds(test, failure))
     .map(({ test, failure }) => ({
-      id: failure.id,
+      id: failure.excused?.id ?? failure.id,
       verdict: failure.verdict,
       isRare: common.every((it) => it.failure.severity > failure.severity),
       files: studentFilesOf(test, job),
@@ -182,7 +188,7 @@ function triggersIn(
 function failuresIn(test: Test, found: JudgedTest | undefined) {
   if (found === undefined) return [];
   const { failures, result } = found;
-  const scale = test.kind === 'storm' ? runsOf(test) / result.runs.tried : 1;
+  const scale = test.kind === 'storm' ? runsOf(test) / (result.runs.tried - (result.runs.extra ?? 0)) : 1;
   return failures
     .filter((failure, place) => failures.findIndex(({ id }) => id === failure.id) === place)
     .map((failure) => ({ test, failure, runs: (failure.runs ?? 1) * scale }));

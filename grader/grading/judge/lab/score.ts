@@ -85,7 +85,7 @@ function scoredParts(grading: Grading): PartResult[] {
     const cap = capOf(grading, part, of, [...properties, ...violations], bases);
     const refund = refundOf([...parts, { properties, charges }]);
     const points = pointsOf({ properties, charges, refund, cap });
-    const uncappedSteps = uncappedStepsOf(grading, id, [...properties, ...violations]);
+    const uncappedSteps = isInherited(cap) ? [] : uncappedStepsOf(grading, id, [...properties, ...violations]);
     const scored = { id, title, bonus, buildsOn, points, of, properties, charges, ...(refund > 0 && { refund }), cap };
     if (properties.length + charges.length > 0)
       parts.push(uncappedSteps.length === 0 ? scored : { ...scored, uncappedSteps });
@@ -169,7 +169,10 @@ export function costOf(parts: readonly PartResult[], partId: string, rules: read
     'of',
   );
   const absorbed = pointsOf({ ...part, cap: null }) - part.points;
-  return Math.max(0, Math.min(worth - absorbed, part.points));
+  // Getting stuck among the own nodes, in any part, ends the refunds.
+  const endsRefunds = scored.some(({ id, isOnlyWithOurPeers }) => isOnlyWithOurPeers && ids.includes(id));
+  const refunds = endsRefunds ? parts.reduce((sum, { refund = 0 }) => sum + refund, 0) : 0;
+  return Math.max(0, Math.min(worth - absorbed, part.points)) + refunds;
 }
 
 /** The most that a part with `of` points can earn after a safety violation. */
@@ -258,8 +261,7 @@ const isViolatedGuarantee = (judged: readonly JudgedTest[], rule: string): boole
 function uncappedStepsOf(grading: Grading, part: string, rules: readonly PropertyResult[]): string[] {
   if (grading.manifest.safetyCap === 100) return [];
   const violated = rules.filter(isViolated).map(({ id }) => id);
-  const own = grading.judged.filter(({ result }) => result.part === part);
-  return violated.filter((id) => needsHarm(grading, part, id) && harmOf(own, id) === undefined);
+  return violated.filter((id) => needsHarm(grading, part, id));
 }
 
 /** Whether all violations of the rule that count against this part cap it only with harm. */
