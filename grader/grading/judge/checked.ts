@@ -322,7 +322,11 @@ export const Counterexample = stricter(published.Counterexample, {
   earlier: Type.Optional(PictureAfter),
 });
 export const OpenedRun = stricter(published.OpenedRun, run);
-export const Failure = stricter(published.Failure, { counterexample: nullable(Counterexample) });
+const Harm = stricter(published.Harm, { counterexample: nullable(Counterexample) });
+export const Failure = stricter(published.Failure, {
+  counterexample: nullable(Counterexample),
+  harm: Type.Optional(Harm),
+});
 export const TestResult = stricter(published.TestResult, { demonstration: Type.Optional(nullable(Counterexample)) });
 
 const NextStep = stricter(published.GradeReport.properties.nextSteps.items, { check: TestResult, failure: Failure });

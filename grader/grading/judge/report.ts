@@ -18,7 +18,7 @@ export type Verdict = Static<typeof Verdict>;
 const Why = nullable(oneOf(...reasons));
 
 /** A run among the program's own nodes in which a violated step is followed by a violated guarantee. */
-const Harm = Type.Object(
+export const Harm = Type.Object(
   {
     /** The guarantee, which is also one of the report's failures. */
     id: Type.String(),

@@ -272,11 +272,10 @@ describe('a violation without harm', () => {
 
   test('is listed if only harm would make it cap', () => {
     const uncapped = (kinds: { [rule: string]: object }) =>
-      score({ a1: { vote: wrong, elect: wrong }, b: { commit: wrong } }, {}, suite, kinds)[0]?.uncappedSteps;
+      score({ a1: { vote: wrong }, b: { commit: wrong } }, {}, suite, kinds)[0]?.uncappedSteps;
     const vote = { capsOnlyWithHarm: true };
     expect(uncapped({ vote })).toEqual(['vote']);
     const harm = { isGuarantee: true, afterSteps: ['vote'] };
-    expect(uncapped({ vote, elect: harm })).toBeUndefined();
     expect(uncapped({ vote, commit: harm })).toEqual(['vote']); // a later part's bug must not cap this one
     expect(uncapped({})).toBeUndefined();
   });

@@ -29,10 +29,16 @@ test.each([
   ['overdue', ['facts', 'prefixes']],
   ['unexpected', ['facts']],
   ['unmet-assumption', ['facts']],
+  ['walked', ['facts']],
   ['node-error', []],
   ['events-max', []],
 ])('a run that ends as %s', (kind, ids) => {
-  const judged = { world: { outcome: { kind } }, folds: { reached: () => true }, violations: [], undecided: new Map() };
+  const judged = {
+    world: { outcome: { kind }, setup: { plan: { nodes: [] } } },
+    folds: { reached: () => true },
+    violations: [],
+    undecided: new Map(),
+  };
   const { held } = summaryOf({ kind: 'storm', properties } as unknown as Storm, judged as unknown as Judged);
   expect(held.map(({ id }) => id)).toEqual(ids);
 });

@@ -27,7 +27,7 @@ export interface HarmSearch {
   readonly bounds: Bounds;
   /** The events of all runs together. Default: the usual of `harmBudgets`. */
   readonly eventsMax?: number | undefined;
-  /** Forks every world at any point, instead of after a violated step. For checking that a safe program shows no harm. */
+  /** Forks every world at any point, instead of after a violated step. For trying walks on a safe program. */
   readonly forksAnywhere?: boolean;
   /** Called before each run, with the test whose world it has. */
   readonly onRun: (done: number, test: Storm | Scenario) => void;

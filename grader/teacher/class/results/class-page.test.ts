@@ -192,7 +192,9 @@ describe('nothing on the page says whose program it is', () => {
     const fieldsWith = (value: string | null) => fields.filter((it) => (found[it] ?? null) === value).join(' ');
     expect(fieldsWith('Zebedee')).toBe('property rule source lecture spec played isUntimed caveat needed');
     expect(fieldsWith('anon1')).toBe('because cause drawing pictures earlier');
-    expect(fieldsWith(null)).toBe('where seed shrunk violation focus stage call diagnosis transcript');
+    expect(fieldsWith(null)).toBe(
+      'where seed shrunk violation isWalk focus stage call diagnosis violatedStep transcript',
+    );
   });
 
   test.each(['quillfeather', 'Long', '20261234', '#3'])('a cause without a run cannot mention %s', async (text) => {
