@@ -178,7 +178,7 @@ test('a part that has lost no points is not red, although its tests violate an e
 });
 
 test('entries that a snapshot has made stale are not said to be absent', async () => {
-  const { run } = await graded(REPLICATION, 'no-repair-at-boot', { test: 'install-storm', seed: 12 });
+  const { run } = await graded(REPLICATION, 'no-repair-at-boot', { test: 'install-storm', seed: 35 });
   expect(run.because).toContain('Its log disagrees with its snapshot');
   expect(run.cause).toContain('at boot');
 });

@@ -41,7 +41,7 @@ describe('in the Raft labs', () => {
     expect(textOf(tried)).toMatch(/8 of 11 steps done.*B3 does not work yet.*Part A.*tested after part B/s);
 
     const full = await election.reportOf({ program, longTests: [] });
-    expect(textOf(full)).toMatch(/\d+ of 100 points.*✘ Part A.*capped/s);
+    expect(textOf(full)).toMatch(/\d+ of 100 points.*✘ Part A.*(unsafe|no harm shown)/s);
   });
 
   test('code that has only been carried over shows no failures', async () => {

@@ -62,8 +62,8 @@ export function totalNotJudged(report: GradeReport, isBonus: boolean): number {
 function capNote({ cause, harm }: NonNullable<PartResult['cap']>): string {
   if (cause !== 'safety')
     return { 'gives-up': 'fails basic cases', exception: 'throws', endless: 'does not end' }[cause];
-  if (harm === undefined) return 'capped';
-  return harm === null ? 'capped, no harm shown' : 'unsafe';
+  if (harm === undefined) return 'violates safety';
+  return harm === null ? 'safety: no harm shown' : 'unsafe';
 }
 
 /** Whether its cap takes away points that it has earned, or may still earn. */
