@@ -64,7 +64,11 @@ export const miscount = inHandler((handler, run) => {
 export const lazyCopy = inHandler((handler, run, { index }: AtIndex) => {
   const own = run.bootUpTo(handler);
   const written = own.findLast((it) => appendsIn(it).some((entry) => entry.index === index && entry.lazy));
-  if (written === undefined) return undefined;
+  if (written === undefined)
+    return (
+      `In #${handler.n}, ${handler.node} reveals the commit before it has written index ${index}. ` +
+      'Write first, and then send, apply and reply.'
+    );
   const earlier = own.find((it) => it.n < written.n && appendsIn(it).some((entry) => entry.index === index));
   const mark =
     earlier === undefined
