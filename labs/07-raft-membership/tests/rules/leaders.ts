@@ -19,8 +19,13 @@ export class Leadership {
   term = 0;
   /** Whether it was no longer leading when this handler started. */
   isOver = false;
-  /** Its commitIndex when this handler started. */
+  /**
+   * Its commitIndex when this handler started, or before its status showed a configuration that is still unwritten.
+   * What it has committed under that configuration cannot justify the change.
+   */
   commitIndex = 0;
+  /** Whether its status shows a configuration that is still unwritten. */
+  isAhead = false;
   /** As `raft.Server.resumed`. */
   resumed = 0;
   /** The latest term whose leader has sent it a request. */
@@ -122,11 +127,14 @@ export const leaders: Tracker<Leader, MembershipTypes> = {
       leadership.open.delete(value.id);
       leadership.unanswered.delete(value.id);
     },
-    handled({ after }, { leadership }) {
+    handled({ before, after, sends }, { log, leadership }) {
       if (after.role === 'leader') leadership.enter(after.term);
       else leadership.open.clear();
       leadership.isOver = after.role !== 'leader';
-      leadership.commitIndex = after.commitIndex;
+      const differs = (other: raft.Configuration) => !raft.sameConfiguration(after.configuration, other);
+      const mayBeAhead = sends.length === 0 && before !== null && (leadership.isAhead || differs(before.configuration));
+      leadership.isAhead = mayBeAhead && differs(raft.configurationOf(log));
+      if (!leadership.isAhead) leadership.commitIndex = after.commitIndex;
     },
     crash(_, leader) {
       raft.followCrash(leader);
