@@ -9,9 +9,9 @@ import { mayTransferFor, statusIn } from './requests.ts';
 
 const { nodeRule } = typed<MembershipTypes>();
 
-/** The ids of the open requests for which this leader may hand over to this server. */
-const askedFor = ({ open }: Leadership, leader: NodeId, successor: NodeId): number[] =>
-  [...open.values()]
+/** The ids of the requests for which this leader may hand over to this server. */
+const askedFor = (requests: Leadership['open'], leader: NodeId, successor: NodeId): number[] =>
+  [...requests.values()]
     .filter((it) => mayTransferFor(it, leader) && (it.type !== 'transfer' || it.server === successor))
     .map(({ id }) => id);
 
@@ -67,13 +67,15 @@ export const successorLevel = nodeRule({
     send({ node, to, message, ref }, { log, leadership }) {
       if (message.type !== 'timeoutNow') return false;
       // It may have queued the message while it was leading, and that is like a delay in the network.
-      if (leadership.isOver && message.term === leadership.term && leadership.unanswered.size > 0) return false;
+      const isLate = leadership.isOver && message.term === leadership.term;
+      const isAsked = askedFor(isLate ? leadership.unanswered : leadership.open, node, to).length > 0;
+      // A later leader may have changed its log since, so that no longer shows who was a voter, or level.
+      if (isLate && isAsked && leadership.follows > message.term) return false;
       const configuration = raft.configurationOf(log);
       if (to === node || !raft.isVoter(configuration, to))
         return new Violation({ facts: [ref] }, tellsNonVoter({ node, to, configuration }));
       if (saysGoodbye(node, log, leadership)) return false;
-      if (askedFor(leadership, node, to).length === 0)
-        return new Violation({ facts: [ref] }, tellsUnasked({ node, to }));
+      if (!isAsked) return new Violation({ facts: [ref] }, tellsUnasked({ node, to }));
       const index = raft.lastIndexOf(log);
       if (index === 0 || leadership.matches.followersWith(index, message.term).includes(to)) return true;
       return new Violation({ facts: [ref] }, tellsTooSoon({ node, to, index, leaderTerm: message.term }));
@@ -101,7 +103,7 @@ export const transferQuiet = nodeRule({
     request: (fact, { memory }) => memory.sent !== null && fact.request.type === 'command',
     send({ node, to, message, ref }, { log, leadership, memory }) {
       if (message.type !== 'timeoutNow' || memory.sent?.ids.every((id) => leadership.open.has(id))) return;
-      const ids = askedFor(leadership, node, to);
+      const ids = askedFor(leadership.open, node, to);
       memory.sent = ids.length === 0 || saysGoodbye(node, log, leadership) ? null : { ids, to, ref };
     },
     write(_, { appending, memory: { sent } }) {
