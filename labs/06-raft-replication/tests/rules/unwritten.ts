@@ -8,7 +8,7 @@ import * as raft from '#lab/shared/raft';
 import { type RaftFacts, storedLog, termLed } from './stored-log.ts';
 
 export interface Unwritten extends raft.Stored {
-  /** The requests since its last reply that it could accept. It may not have written them yet. */
+  /** The requests that it could accept since it last replied, or sent one as leader. They may still be unwritten. */
   accepted: (raft.AppendEntries | raft.InstallSnapshot)[];
   /** The latest term that it has led, until it sends something in another role. It may still write its own entries. */
   led: number | null;
@@ -56,7 +56,8 @@ export const unwritten: Tracker<Unwritten, raft.RaftTypes> = {
     },
     handled(handler, server) {
       const { after, sends } = handler;
-      if (server.accepted.length > 0 && repliesToLeader(handler)) server.accepted = [];
+      if (server.accepted.length > 0 && (repliesToLeader(handler) || sends.some((it) => raft.isFromLeader(it.message))))
+        server.accepted = [];
       server.led = termLed(handler) ?? (sends.length > 0 ? null : server.led);
       server.term = after?.term ?? 0;
       server.hasResult = false;
