@@ -16,7 +16,7 @@ const storage = testsOf('A', lab.stableProtocol);
 const badLuck = storage.scenario({
   id: 'bad-luck',
   title: 'a put whose first two writes fail, and a get whose first read fails',
-  properties: [lab.bothCopiesWritten, lab.oneCopyAtATime],
+  properties: lab.withNoBadCopy([lab.bothCopiesWritten, lab.oneCopyAtATime]),
   ownRule: lab.everyRequestAnswered,
   world: {
     plan: { nodes: [lab.storage({ pairs: 2, softReads: 2, badWrites: 3 })], network: { delay: 1 }, until: 300 },

@@ -1,5 +1,14 @@
 /** The actual contents of the disks in part A, derived from the puts and from the faults of individual pages. */
-import { type Facts, type Json, type NodeId, type PropertyContext, sharedOptions, showValue } from '#course';
+import {
+  eventOf,
+  type Facts,
+  type Json,
+  type NodeId,
+  type PropertyContext,
+  type Ref,
+  sharedOptions,
+  showValue,
+} from '#course';
 import type { StableTypes } from '../protocol.ts';
 
 interface Copy {
@@ -9,8 +18,10 @@ interface Copy {
 
 interface Page {
   readonly copies: readonly [Copy, Copy];
-  /** The data of every put of this page that has been requested. */
-  readonly requested: string[];
+  /** The latest request to put this page. */
+  requested: Ref | null;
+  /** For each copy, whether its contents were written for such a request, rather than by a repair. */
+  readonly isPut: [boolean, boolean];
 }
 
 /** A page that has never been touched is good and contains null. */
@@ -18,19 +29,24 @@ export type Pages = { [page: number]: Page };
 
 function pageOf(pages: Pages, page: number): Page {
   const blank = { data: null, bad: false };
-  pages[page] ??= { copies: [{ ...blank }, { ...blank }], requested: [] };
+  pages[page] ??= { copies: [{ ...blank }, { ...blank }], requested: null, isPut: [false, false] };
   return pages[page];
 }
 
 const copiesOf = (pages: Pages, page: number) => pageOf(pages, page).copies;
 
 export function onRequest<S extends { readonly pages: Pages }>(state: S, fact: Facts<StableTypes>['request']): S {
-  if (fact.request.type === 'put') pageOf(state.pages, fact.request.page).requested.push(fact.request.data);
+  if (fact.request.type === 'put') pageOf(state.pages, fact.request.page).requested = fact.ref;
   return state;
 }
 
-export function onPut<S extends { readonly pages: Pages }>(state: S, { copy, page, data, fate }: Facts['put']): S {
-  if (fate !== 'null') Object.assign(copiesOf(state.pages, page)[copy], { data, bad: fate === 'bad' });
+export function onPut<S extends { readonly pages: Pages }>(state: S, fact: Facts['put']): S {
+  const { copy, page, data, fate, ref } = fact;
+  if (fate === 'null') return state;
+  const { copies, requested, isPut } = pageOf(state.pages, page);
+  if (JSON.stringify(data) !== JSON.stringify(copies[copy].data))
+    isPut[copy] = requested !== null && eventOf(requested) === eventOf(ref);
+  Object.assign(copies[copy], { data, bad: fate === 'bad' });
   return state;
 }
 
@@ -55,12 +71,9 @@ export type Demand = (pages: Pages, page: number) => boolean;
 
 export const areGood: Demand = (pages, page) => copiesOf(pages, page).every(({ bad }) => !bad);
 
-/** One copy still holds null, and the other has no data from any put, so it is the program's own encoding of null. */
-function isEmpty({ copies, requested }: Page): boolean {
-  if (copies.every(({ data }) => data !== null)) return false;
-  const contents = JSON.stringify(copies.map(({ data }) => data));
-  return !requested.some((data) => contents.includes(JSON.stringify(data)));
-}
+/** One copy still holds null, and a repair has written the other, so that is the program's own encoding of null. */
+const isEmpty = ({ copies, isPut }: Page): boolean =>
+  copies.some(({ data }) => data === null) && copies.every(({ data }, copy) => data === null || !isPut[copy]);
 
 export const areGoodAndEqual: Demand = (pages, page) =>
   areGood(pages, page) && (holds(pages, 1, page, copiesOf(pages, page)[0].data) || isEmpty(pageOf(pages, page)));
