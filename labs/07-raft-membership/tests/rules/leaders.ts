@@ -19,11 +19,13 @@ export class Leadership {
   term = 0;
   /** Whether it was no longer leading when this handler started. */
   isOver = false;
-  /**
-   * Its commitIndex when this handler started, or before its status showed a configuration that is still unwritten.
-   * What it has committed under that configuration cannot justify the change.
-   */
+  /** Its commitIndex when this handler started. */
   commitIndex = 0;
+  /**
+   * The same, or its commitIndex before its status showed a configuration that is still unwritten. What it has
+   * committed under that configuration cannot justify the change.
+   */
+  committed = 0;
   /** Whether its status shows a configuration that is still unwritten. */
   isAhead = false;
   /** As `raft.Server.resumed`. */
@@ -52,7 +54,7 @@ export class Leadership {
 
   /** Whether a quorum has this index, along with an entry from this term. */
   hasCommitted(index: number, node: NodeId, cluster: raft.Configuration): boolean {
-    if (index <= this.commitIndex) return true;
+    if (index <= this.committed) return true;
     const [first] = this.own;
     if (first === undefined) return false;
     const having = [node, ...this.matches.followersWith(Math.max(index, first.index), this.term)];
@@ -134,7 +136,8 @@ export const leaders: Tracker<Leader, MembershipTypes> = {
       const differs = (other: raft.Configuration) => !raft.sameConfiguration(after.configuration, other);
       const mayBeAhead = sends.length === 0 && before !== null && (leadership.isAhead || differs(before.configuration));
       leadership.isAhead = mayBeAhead && differs(raft.configurationOf(log));
-      if (!leadership.isAhead) leadership.commitIndex = after.commitIndex;
+      if (!leadership.isAhead) leadership.committed = after.commitIndex;
+      leadership.commitIndex = after.commitIndex;
     },
     crash(_, leader) {
       raft.followCrash(leader);
