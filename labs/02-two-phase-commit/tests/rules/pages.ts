@@ -1,14 +1,5 @@
 /** The actual contents of the disks in part A, derived from the puts and from the faults of individual pages. */
-import {
-  eventOf,
-  type Facts,
-  type Json,
-  type NodeId,
-  type PropertyContext,
-  type Ref,
-  sharedOptions,
-  showValue,
-} from '#course';
+import { type Facts, type Json, type NodeId, type PropertyContext, sharedOptions, showValue } from '#course';
 import type { StableTypes } from '../protocol.ts';
 
 interface Copy {
@@ -18,9 +9,9 @@ interface Copy {
 
 interface Page {
   readonly copies: readonly [Copy, Copy];
-  /** The latest request to put this page. */
-  requested: Ref | null;
-  /** For each copy, whether its contents were written for such a request, rather than by a repair. */
+  /** Whether a put of this page has been requested. */
+  isRequested: boolean;
+  /** For each copy, whether its contents have replaced a good null since then. A repair has no reason to do that. */
   readonly isPut: [boolean, boolean];
 }
 
@@ -29,31 +20,34 @@ export type Pages = { [page: number]: Page };
 
 function pageOf(pages: Pages, page: number): Page {
   const blank = { data: null, bad: false };
-  pages[page] ??= { copies: [{ ...blank }, { ...blank }], requested: null, isPut: [false, false] };
+  pages[page] ??= { copies: [{ ...blank }, { ...blank }], isRequested: false, isPut: [false, false] };
   return pages[page];
 }
 
 const copiesOf = (pages: Pages, page: number) => pageOf(pages, page).copies;
 
 export function onRequest<S extends { readonly pages: Pages }>(state: S, fact: Facts<StableTypes>['request']): S {
-  if (fact.request.type === 'put') pageOf(state.pages, fact.request.page).requested = fact.ref;
+  if (fact.request.type === 'put') pageOf(state.pages, fact.request.page).isRequested = true;
   return state;
 }
 
-export function onPut<S extends { readonly pages: Pages }>(state: S, fact: Facts['put']): S {
-  const { copy, page, data, fate, ref } = fact;
+function overwrite({ copies, isRequested, isPut }: Page, copy: 0 | 1, data: Json): void {
+  const old = copies[copy];
+  if (JSON.stringify(data) === JSON.stringify(old.data)) return;
+  isPut[copy] = isRequested && old.data === null && !old.bad;
+  old.data = data;
+}
+
+export function onPut<S extends { readonly pages: Pages }>(state: S, { copy, page, data, fate }: Facts['put']): S {
   if (fate === 'null') return state;
-  const { copies, requested, isPut } = pageOf(state.pages, page);
-  if (JSON.stringify(data) !== JSON.stringify(copies[copy].data))
-    isPut[copy] = requested !== null && eventOf(requested) === eventOf(ref);
-  Object.assign(copies[copy], { data, bad: fate === 'bad' });
+  overwrite(pageOf(state.pages, page), copy, data);
+  copiesOf(state.pages, page)[copy].bad = fate === 'bad';
   return state;
 }
 
-export function onDisk<S extends { readonly pages: Pages }>(state: S, fact: Facts['disk']): S {
-  const copy = copiesOf(state.pages, fact.page)[fact.copy];
-  copy.bad = fact.change !== 'revives';
-  if (fact.data !== undefined) copy.data = fact.data;
+export function onDisk<S extends { readonly pages: Pages }>(state: S, { copy, page, data, change }: Facts['disk']): S {
+  if (data !== undefined) overwrite(pageOf(state.pages, page), copy, data);
+  copiesOf(state.pages, page)[copy].bad = change !== 'revives';
   return state;
 }
 
@@ -71,7 +65,7 @@ export type Demand = (pages: Pages, page: number) => boolean;
 
 export const areGood: Demand = (pages, page) => copiesOf(pages, page).every(({ bad }) => !bad);
 
-/** One copy still holds null, and a repair has written the other, so that is the program's own encoding of null. */
+/** One copy still holds null, and a repair may have written the other with the program's own encoding of null. */
 const isEmpty = ({ copies, isPut }: Page): boolean =>
   copies.some(({ data }) => data === null) && copies.every(({ data }, copy) => data === null || !isPut[copy]);
 

@@ -8,7 +8,7 @@ import * as raft from '#lab/shared/raft';
 import { type RaftFacts, storedLog, termLed } from './stored-log.ts';
 
 export interface Unwritten extends raft.Stored {
-  /** The requests that it could accept since it last replied, or sent one as leader. They may still be unwritten. */
+  /** The requests that it could accept and may not have written, until it replies or sends as a later leader. */
   accepted: (raft.AppendEntries | raft.InstallSnapshot)[];
   /** The latest term that it has led, until it sends something in another role. It may still write its own entries. */
   led: number | null;
@@ -29,6 +29,14 @@ export const isAccepted = ({ accepted }: Unwritten, index: number, term: number)
 /** Whether the request passes the consistency check, against entries that are either written or accepted. */
 export const fits = ({ prevLogIndex, prevLogTerm }: raft.AppendEntries, server: Unwritten): boolean =>
   raft.holds(server.log, prevLogIndex, prevLogTerm) || isAccepted(server, prevLogIndex, prevLogTerm);
+
+/** Whether a request that it has yet to answer may have replaced, in memory, entries that are still in its log. */
+export const mayHaveReplaced = ({ accepted, log }: Unwritten): boolean =>
+  accepted.some((request) =>
+    request.type === 'installSnapshot'
+      ? !raft.holds(log, request.lastIncludedIndex, request.lastIncludedTerm)
+      : request.entries.some(({ term }, i) => (raft.termAt(log, request.prevLogIndex + 1 + i) ?? term) !== term),
+  );
 
 export const repliesToLeader = (handler: Pick<RaftFacts['handled'], 'sends'>): boolean =>
   (sentIn(handler, 'appendReply') ?? sentIn(handler, 'snapshotReply')) !== undefined;
@@ -56,8 +64,10 @@ export const unwritten: Tracker<Unwritten, raft.RaftTypes> = {
     },
     handled(handler, server) {
       const { after, sends } = handler;
-      if (server.accepted.length > 0 && (repliesToLeader(handler) || sends.some((it) => raft.isFromLeader(it.message))))
-        server.accepted = [];
+      if (server.accepted.length > 0) {
+        const sent = sends.findLast((it) => raft.isFromLeader(it.message))?.message.term ?? 0;
+        server.accepted = repliesToLeader(handler) ? [] : server.accepted.filter(({ term }) => term >= sent);
+      }
       server.led = termLed(handler) ?? (sends.length > 0 ? null : server.led);
       server.term = after?.term ?? 0;
       server.hasResult = false;

@@ -58,7 +58,8 @@ export class Leadership {
     const [first] = this.own;
     if (first === undefined) return false;
     const having = [node, ...this.matches.followersWith(Math.max(index, first.index), this.term)];
-    const old = this.replaced && raft.stillCounts(this.replaced, this) ? [this.replaced.cluster] : [];
+    const { replaced, term, committed } = this;
+    const old = replaced && raft.stillCounts(replaced, { term, commitIndex: committed }) ? [replaced.cluster] : [];
     return [cluster, ...old].some((it) => raft.isQuorum(it, (id) => having.includes(id)));
   }
 }

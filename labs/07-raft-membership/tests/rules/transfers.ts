@@ -53,7 +53,7 @@ export const successorLevel = nodeRule({
     causeOf(tellsNonVoter, 'The successor must be another voter in your latest configuration.'),
     causeOf(
       tellsUnasked,
-      'A transfer ends when you answer it or stop leading, and its successor must then be forgotten.',
+      'Forget the successor when you answer the request, and never carry it over into a later term.',
       {
         when: ['request transfer'],
       },
