@@ -25,6 +25,7 @@ export const harm: Benchmark = {
   what: 'variants that violate a safety rule, and for which a run among their own nodes violates a guarantee',
   async run(say) {
     const labs = labFolders().filter((lab) => loadManifest(lab).parts.some(({ harmSearch }) => harmSearch));
+    const total = { shown: 0, all: 0 };
     for (const lab of labs) {
       const tests = allTests(await loadSuite(lab));
       const shown: string[] = [];
@@ -35,6 +36,9 @@ export const harm: Benchmark = {
         ((await showsHarm(lab, id, test.part)) ? shown : missed).push(id);
       }
       say(`${lab}: ${shown.length} of ${shown.length + missed.length}; not ${missed.join(', ')}`);
+      total.shown += shown.length;
+      total.all += shown.length + missed.length;
     }
+    say(`in all: ${total.shown} of ${total.all}`);
   },
 };
