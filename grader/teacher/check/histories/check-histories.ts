@@ -119,9 +119,12 @@ interface RuleInTest {
   readonly protocol: Protocol;
 }
 
+/** An inherited rule is found only in a test that is named, and only if that has no such rule of its own. */
 function ruleIn(suite: Suite, [id, , test]: readonly string[]): RuleInTest {
   for (const one of allTests(suite)) {
-    const property = (test === undefined || one.id === test) && propertiesOf(one).find((it) => it.id === id);
+    const own = propertiesOf(one);
+    const inherited = one.id === test ? own.flatMap(({ inherits }) => inherits?.properties ?? []) : [];
+    const property = (test === undefined || one.id === test) && [...own, ...inherited].find((it) => it.id === id);
     if (property && 'protocol' in one) return { property, protocol: withAllRoles(one.protocol, suite) };
   }
   throw new Error(`No test${test === undefined ? '' : ` ${test}`} of lab ${suite.lab} has the property ${id}.`);

@@ -53,6 +53,7 @@ const replaced: readonly AnyProperty[] = [
 export const carriedOver = (rules: readonly AnyProperty[]): AnyProperty[] =>
   rules.flatMap((rule) => {
     if (rule === raft.leaderAnswered) return raft.answering(raft.answeredRule, isAmongVoters);
+    if (rule === raft.durableBeforeCommit) return rule; // it also judges the answers to the operator
     const applies = narrowed.get(rule);
     return replaced.includes(rule) ? [] : ofClients(applies ? onlyIn(applies, rule) : rule);
   });
