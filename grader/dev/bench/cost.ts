@@ -30,22 +30,22 @@ interface Usage {
 
 const measurer = fileURLToPath(new URL('./process-tree.py', import.meta.url));
 
-/** Throws unless the shell command ends with this exit code. */
-async function run(clone: string, command: string, expected = 0): Promise<Usage> {
+/** Throws unless the shell command ends with one of these exit codes. */
+async function run(clone: string, command: string, expected = [0]): Promise<Usage> {
   const log = `${clone}.log`;
   const { stdout } = await promisify(execFile)('python3', [measurer, log, command], { cwd: clone });
   const { exitCode, ...usage } = JSON.parse(stdout);
-  if (exitCode !== expected) throw new Error(`\`${command}\` ended with exit code ${exitCode}. See ${log}.`);
+  if (!expected.includes(exitCode)) throw new Error(`\`${command}\` ended with exit code ${exitCode}. See ${log}.`);
   return usage;
 }
 
 /**
  * The CPU seconds of grading a program that fails, by default the skeleton. It exits with 1, as a crash does, so this
- * also looks for the report.
+ * also looks for the report. One that fails only a bonus part exits with 0.
  */
 async function gradeFailing(clone: string, lab: string, flags = ''): Promise<number> {
   const report = `${clone}-report.txt`;
-  const { cpuSeconds } = await run(clone, `${LOCKSTEP} grade ${lab} ${flags} > "${report}"`, 1);
+  const { cpuSeconds } = await run(clone, `${LOCKSTEP} grade ${lab} ${flags} > "${report}"`, [0, 1]);
   if (!readFileSync(report, 'utf8').includes(`Lab ${lab}`))
     throw new Error(`Lab ${lab} was not graded. See ${clone}.log.`);
   return cpuSeconds;
