@@ -4,7 +4,7 @@ import * as raft from '#lab/06-raft-replication';
 import { stalled } from '../causes/progress.ts';
 import type { MembershipTypes } from '../protocol.ts';
 import { isAmongVoters, onlyIn, sendsAsFollower } from './quorums.ts';
-import { type MembershipFacts, statusIn } from './requests.ts';
+import { fulfils, type MembershipFacts, statusIn } from './requests.ts';
 
 const { property } = typed<MembershipTypes>();
 
@@ -53,7 +53,7 @@ const replaced: readonly AnyProperty[] = [
 export const carriedOver = (rules: readonly AnyProperty[]): AnyProperty[] =>
   rules.flatMap((rule) => {
     if (rule === raft.leaderAnswered) return raft.answering(raft.answeredRule, isAmongVoters);
-    if (rule === raft.durableBeforeCommit) return rule; // it also judges the answers to the operator
+    if (rule === raft.durableBeforeCommit) return raft.countingDurably(fulfils);
     const applies = narrowed.get(rule);
     return replaced.includes(rule) ? [] : ofClients(applies ? onlyIn(applies, rule) : rule);
   });
