@@ -19,6 +19,7 @@ const notRun = {
   'npm run bench -- nemesis': 'It runs dozens of real clusters, for a minute each. We run one for lab 06.',
   'npm run bench -- cost-short': 'It runs `npm test` in two fresh clones, and needs an idle machine.',
   'npm run bench -- nemesis-wrong': 'It runs a real cluster for each of hundreds of variants, for a minute each.',
+  'npm run bench -- harm': 'It gives hundreds of variants a full run.',
 };
 
 /** The command, the file that runs it, and how it is written there, if that differs. */

@@ -4,7 +4,7 @@ import { type ClientRequest, isJudged } from '#lab/shared/raft';
 import { executedAgain, staleRead } from '../causes/replies.ts';
 import type { ReplicationTypes } from '../protocol.ts';
 import { inputOf } from './history.ts';
-import { Operations, type Reply } from './replies.ts';
+import { Operations, type Reply } from './operations.ts';
 import { Witness } from './witness.ts';
 
 const { property } = typed<ReplicationTypes>();
