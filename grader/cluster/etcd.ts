@@ -58,8 +58,8 @@ const withEtcd =
   };
 
 /**
- * Judges the scenarios and storms of the lab, one at a time. Model checks are skipped because they cannot serialise the
- * library's state.
+ * Judges the scenarios, storms and sweeps of the lab, one at a time. Model checks are skipped because they cannot
+ * serialise the library's state.
  */
 export async function* judgeWithEtcd(
   etcd: EtcdExports,
@@ -67,7 +67,7 @@ export async function* judgeWithEtcd(
   { part, ...request }: Pick<GradeRequest, 'lab' | 'program' | 'seeds'> & { readonly part: string | undefined },
 ): AsyncGenerator<TestResult & { readonly failure: Failure | undefined }> {
   for (const test of allTests(await loadSuite(request.lab))) {
-    if (test.kind !== 'scenario' && test.kind !== 'storm') continue;
+    if (test.kind !== 'scenario' && test.kind !== 'storm' && test.kind !== 'sweep') continue;
     if (part !== undefined && part !== test.part) continue;
     const outcome = await gradeLocally({ ...request, test: test.id }, { load: withEtcd(etcd, plays) });
     if (outcome.kind === 'graded')

@@ -68,6 +68,7 @@ export {
   type StatisticalTest,
   type Storm,
   type Suite,
+  type Sweep,
   type Test,
   testsOf,
 } from './course/suite.ts';

@@ -5,8 +5,22 @@
 import { availableParallelism } from 'node:os';
 import { join, resolve } from 'node:path';
 import { shorten } from '../../engine/trace/text.ts';
+import type { CellTable } from '../../grading/course/cells.ts';
+import { UsageError } from '../../grading/course/errors.ts';
+import type { Manifest } from '../../grading/course/manifest.ts';
+import { allTests } from '../../grading/course/suite.ts';
+import { correctPrograms } from '../../grading/judge/runs/correct-programs.ts';
+import { loadSuite } from '../../grading/loader/load-suite.ts';
 import { saveOrThrow } from '../../grading/loader/save.ts';
 import { cachingFor } from '../../teacher/check/strength/caching-judge.ts';
+import {
+  type CellCoverage,
+  cellsFile,
+  coverageRows,
+  coverageText,
+  coverCells,
+  loadCellTables,
+} from '../../teacher/check/strength/cells.ts';
 import { gradeAll, type Progress } from '../../teacher/check/strength/grade-all.ts';
 import { renderPage, smallestSetSentences, strengthFile } from '../../teacher/check/strength/page.ts';
 import { loadPrograms } from '../../teacher/check/strength/programs.ts';
@@ -26,6 +40,7 @@ export interface StrengthArguments {
   readonly jobs?: number | undefined;
   readonly fresh?: boolean | undefined;
   readonly out?: string | undefined;
+  readonly cells?: boolean | undefined;
 }
 
 export async function strength(args: StrengthArguments, context: Context): Promise<ExitCode> {
@@ -34,6 +49,21 @@ export async function strength(args: StrengthArguments, context: Context): Promi
   const lab = await course.lab(args.lab);
   const style = styleOf(terminal);
   const measurement = measurementOf(lab.id, course.root);
+  const tables = await loadCellTables(lab.id, course.root);
+  if (args.cells && tables === undefined)
+    throw new UsageError(
+      `Lab ${lab.id} declares no cells, because it has no ${cellsFile(lab.id)}. ` +
+        'See "Cells" in grader/docs/lab-reference.md.',
+    );
+  const coverage = tables && (await coverageOf(lab, tables, context));
+  if (signal.aborted) return interrupted(context);
+  const cellLines = coverage === undefined ? [] : coverageLines(coverage, style);
+  const cellProblems = coverage?.problems.length ?? 0;
+  if (args.cells) {
+    terminal.out(`${[style.ink.bold(`Lab ${lab.id}`), ...cellLines].join('\n')}\n`);
+    return cellProblems === 0 ? exit.ok : exit.course;
+  }
+
   terminal.status('Making mutants …');
   const withCache = await cachingFor(lab, course.root, args.fresh === true);
   const programs = await loadPrograms(lab.id, signal, course.root);
@@ -52,17 +82,45 @@ export async function strength(args: StrengthArguments, context: Context): Promi
 
   const statistics = statisticsOf(programs, results, args.seeds);
   const smallestSet = smallestSetSentences(statistics).flatMap((line) => hang('  ', line, style.width));
-  terminal.out(`${[...summary(statistics, style), '', ...smallestSet].join('\n')}\n`);
+  terminal.out(`${[...summary(statistics, style), ...cellLines, '', ...smallestSet].join('\n')}\n`);
   const page = args.out === undefined ? join(course.root, strengthFile(lab.id)) : resolve(context.cwd, args.out);
-  saveOrThrow(page, renderPage(statistics, measurement));
+  saveOrThrow(page, renderPage(statistics, measurement, coverage));
   const written = [args.out ?? strengthFile(lab.id)];
   for (const [path, text] of args.out === undefined ? summaryPage(course.root) : []) {
     saveOrThrow(join(course.root, path), text);
     written.push(`the table in ${path}`);
   }
   terminal.out(`\nWritten: ${written.join(', and ')}\n`);
-  return statistics.problems.length === 0 ? exit.ok : exit.course;
+  return statistics.problems.length + cellProblems === 0 ? exit.ok : exit.course;
 }
+
+/** Undefined if it is interrupted. */
+async function coverageOf(manifest: Manifest, tables: readonly CellTable[], { terminal, signal }: Context) {
+  const coverage = await coverCells({
+    manifest,
+    tables,
+    tests: allTests(await loadSuite(manifest.id)),
+    correct: await correctPrograms(manifest.id),
+    onProgress: (label, test) => terminal.status(`Counting cells: ${test}, ${label}`),
+    signal,
+  });
+  terminal.status(null);
+  return coverage;
+}
+
+function coverageLines(coverage: CellCoverage, style: Style): string[] {
+  const rows = coverageRows(coverage).map(
+    ([label, often, rarely, never]) => `${label}: ${often} that often, ${rarely} more rarely, ${never} never`,
+  );
+  return [
+    ...hang('  ', `cells: ${coverageText(coverage)}`, style.width),
+    ...rows.flatMap((row) => hang('    ', row, style.width)),
+    ...problemLines(coverage.problems, style),
+  ];
+}
+
+const problemLines = (problems: readonly string[], style: Style): string[] =>
+  problems.flatMap((problem) => hang(`  ${style.mark('violated')} `, sanitised(problem, style.unicode), style.width));
 
 function interrupted({ terminal }: Context): ExitCode {
   terminal.status(null);
@@ -94,8 +152,6 @@ function summary({ lab, mutants, variants, passing, problems, seeds }: Statistic
     style.ink.bold(`Lab ${lab}`),
     ...lines.flatMap((line) => hang('  ', line, style.width)),
     ...left.flatMap((line) => hang(`  ${style.mark('not-established')} `, sanitised(line, style.unicode), style.width)),
-    ...problems.flatMap((problem) =>
-      hang(`  ${style.mark('violated')} `, sanitised(problem, style.unicode), style.width),
-    ),
+    ...problemLines(problems, style),
   ];
 }

@@ -35,6 +35,7 @@ function authorCommands({ add, context, end }: Commands): void {
     .option('--seeds <n>', 'seeds per storm for the programs that must pass', positive, 1000)
     .option('--jobs <n>', 'how many programs to grade in parallel (default: one per core)', positive)
     .option('--fresh', 'grade every program again, ignoring cached results')
+    .option('--cells', 'only count the runs that reach each cell, and write no page')
     .option('--out <file>', 'write the page to this file and leave the course unchanged', outputFile)
     .action(async (lab: string, flags: Omit<StrengthArguments, 'lab'>) => {
       const { strength } = await import('./strength.ts');

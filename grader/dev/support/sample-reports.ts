@@ -105,7 +105,14 @@ export interface Ending {
   readonly measured?: TestResult['measured'];
 }
 
-const tried = { storm: 500, scenario: 1, 'model-check': 1, 'property-test': 200, 'statistical-test': 4000 } as const;
+const tried = {
+  storm: 500,
+  sweep: 500,
+  scenario: 1,
+  'model-check': 1,
+  'property-test': 200,
+  'statistical-test': 4000,
+} as const;
 
 type SampleTest = TestResult & { readonly counterexample: Counterexample | null };
 

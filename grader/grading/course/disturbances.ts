@@ -1,11 +1,11 @@
 /**
- * Two disturbances within one operation, such as a move and then a failover during one commit. An operation lasts a few
+ * Disturbances within one operation, such as a move and then a failover during one commit. An operation lasts a few
  * message delays, so faults at random times rarely hit it twice. These are aimed at its hops, by time alone, and so fit
- * any design.
+ * any design. A storm draws them, and a sweep enumerates them.
  */
 import type { Json, NodeId } from '#contract';
 import type { Draw, DrawKey } from '../../engine/base/draw.ts';
-import type { Fault, MessageFilter, RequestPlan } from '../../engine/simulator/plan.ts';
+import type { Fault, MessageFilter, MessageMatch, RequestPlan, WorldPlan } from '../../engine/simulator/plan.ts';
 
 /** What to add to a plan's `faults`, `network.filters` and `requests`. */
 export interface Disturbed<Request = Json> {
@@ -75,15 +75,44 @@ export function drawTwoDisturbances<Request = Json>(
   const resumesAt = firstAt + draw.pick([0, wait, wait, retry ?? 0]);
   // The extra tenth keeps two disturbances of the same hop in order.
   const secondAt = resumesAt + (draw.integer(0, hops) + 0.1) * delay;
-  const parts: Partial<Disturbed<Request>>[] = [
-    draw.pick(first)(firstAt),
-    draw.pick(second)(secondAt),
-    { filters },
-    interruption(secondAt),
-  ];
+  return together([draw.pick(first)(firstAt), draw.pick(second)(secondAt), { filters }, interruption(secondAt)]);
+}
+
+const together = <Request>(parts: readonly Partial<Disturbed<Request>>[]): Disturbed<Request> => ({
+  faults: parts.flatMap((part) => part.faults ?? []),
+  filters: parts.flatMap((part) => part.filters ?? []),
+  requests: parts.flatMap((part) => part.requests ?? []),
+});
+
+/** The plan with these additions. Their filters come first, in this order, so they win over its own. */
+export function disturbed(plan: WorldPlan, ...parts: readonly Partial<Disturbed>[]): WorldPlan {
+  const { faults, filters, requests } = together(parts);
   return {
-    faults: parts.flatMap((part) => part.faults ?? []),
-    filters: parts.flatMap((part) => part.filters ?? []),
-    requests: parts.flatMap((part) => part.requests ?? []),
+    ...plan,
+    network: { ...plan.network, filters: [...filters, ...(plan.network.filters ?? [])] },
+    faults: [...(plan.faults ?? []), ...faults],
+    requests: [...(plan.requests ?? []), ...requests],
   };
+}
+
+/** One hop of an operation that stalls. All times are in ms. */
+export interface Stall extends Pick<DisturbedOperation, 'start' | 'delay'> {
+  /** From 1, for the messages that are sent at `start`. */
+  readonly hop: number;
+  /** Which of that hop's messages stall, such as `{ to: 's2' }`. Later ones pass, unless the network is FIFO. */
+  readonly match: Omit<MessageMatch, 'window'>;
+  readonly for: number;
+}
+
+/** The filter for a stall, with the times `from` which the messages are stuck and `to` which they stay so. */
+export function stalled({ start, delay, hop, match, for: duration }: Stall) {
+  // The window is centred on the time of the sends, so that rounding cannot move one out of it.
+  const from = start + (hop - 0.5) * delay;
+  const to = from + duration;
+  const filter: MessageFilter = {
+    ...match,
+    window: [Math.max(0, from - delay), from],
+    then: { kind: 'hold', until: to },
+  };
+  return { filters: [filter], from, to };
 }

@@ -19,7 +19,7 @@ export function mistakeInTest(
   problem: string,
   seed?: number,
 ): CourseError {
-  const hasSeeds = test.kind === 'storm' || test.kind === 'statistical-test';
+  const hasSeeds = ['storm', 'sweep', 'statistical-test'].includes(test.kind);
   const run = hasSeeds && seed !== undefined ? ` with seed ${seed}` : '';
   return new CourseError(`The test "${test.id}" cannot be run${run}:\n  ${problem}`);
 }

@@ -29,7 +29,7 @@ const worldsOf = (it: Storm) => Array.from({ length: 100 }, (_, seed) => worldOf
 const problemsOf = (storms: Storm[], all: Features = features) =>
   featureProblems(
     all,
-    storms.map((it) => ({ storm: it, worlds: worldsOf(it) })),
+    storms.map((it) => ({ test: it, worlds: worldsOf(it) })),
   );
 
 test('each run draws its own mixture of the features that the storm allows', () => {
@@ -41,7 +41,9 @@ test('each run draws its own mixture of the features that the storm allows', () 
 
 test('two features must meet, unless they exclude each other or belong to different programs', () => {
   const apart = [storm(['snapshots']), storm(['changes'])];
-  expect(problemsOf(apart)).toEqual(['snapshots and changes meet in 0 runs of the storms, but 7 are needed']);
+  expect(problemsOf(apart)).toEqual([
+    'snapshots and changes meet in 0 runs of the storms and sweeps, but 7 are needed',
+  ]);
   expect(problemsOf(apart, { ...features, changes: named('changes', ['snapshots']) })).toEqual([]);
   const protocol = { id: 'other' } as Storm['protocol'];
   expect(problemsOf([storm(['snapshots']), storm(['changes'], { protocol })])).toEqual([]);
@@ -50,7 +52,7 @@ test('two features must meet, unless they exclude each other or belong to differ
 test('a feature must meet a restart, and a crash alone is not one', () => {
   const crash: Fault = { kind: 'crash', node: 'p1', at: 1 };
   expect(problemsOf([storm(['snapshots', 'changes'], {}, [crash]), storm(['changes'])])).toEqual([
-    'snapshots and a restart meet in 0 runs of the storms, but 7 are needed',
+    'snapshots and a restart meet in 0 runs of the storms and sweeps, but 7 are needed',
   ]);
 });
 
@@ -60,6 +62,6 @@ test('a storm must have the features that it lists, and no others', () => {
   expect(problemsOf([storm(['changes'], { world: onlySnapshots })])).toEqual([
     'storm changes: its worlds have snapshots, but its `features` do not list that',
     'storm changes: it lists the feature changes, but no world has it',
-    'no storm has the feature changes',
+    'no storm or sweep has the feature changes',
   ]);
 });

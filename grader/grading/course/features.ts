@@ -7,7 +7,7 @@ import type { Draw } from '../../engine/base/draw.ts';
 import type { WorldPlan } from '../../engine/simulator/plan.ts';
 import type { JsonTypes, ProtocolTypes } from '../../engine/trace/facts.ts';
 import type { FirstRequests } from './domain.ts';
-import type { Mixture, PlannedWorld, Storm } from './suite.ts';
+import type { Mixture, PlannedWorld, Storm, Sweep } from './suite.ts';
 
 export interface Feature<T extends ProtocolTypes = JsonTypes> {
   /** Whether this world has the feature. `check` trusts this, and not what a storm declares. */
@@ -37,41 +37,47 @@ function hasRestart({ faults = [], healAt, up = 'all' }: WorldPlan): boolean {
   return crashes.some(({ restartAfter, node }) => restartAfter !== undefined || restartsOnHealing(node));
 }
 
+/** `seen`: the features of its worlds. A sweep declares none, because it draws no mixture. */
+function declarationProblems({ id, features: declared = [] }: Storm, seen: ReadonlySet<string>): string[] {
+  const unlisted = [...seen].filter((name) => name !== RESTART && !declared.includes(name));
+  const unseen = declared.filter((name) => !seen.has(name));
+  return [
+    ...unlisted.map((name) => `storm ${id}: its worlds have ${name}, but its \`features\` do not list that`),
+    ...unseen.map((name) => `storm ${id}: it lists the feature ${name}, but no world has it`),
+  ];
+}
+
 /**
  * Returns a sentence for each pair that meets too rarely, and for each storm whose worlds differ from what it declares.
- * Only features of the same program can meet: those that occur in storms of one protocol.
+ * Only features of the same program can meet: those that occur in tests of one protocol.
  */
 export function featureProblems(
   features: Features,
-  storms: readonly { readonly storm: Storm; readonly worlds: readonly PlannedWorld[] }[],
+  tests: readonly { readonly test: Storm | Sweep; readonly worlds: readonly PlannedWorld[] }[],
 ): string[] {
   const problems: string[] = [];
   const byProtocol = new Map<string, string[][]>();
-  for (const { storm, worlds } of storms) {
+  for (const { test, worlds } of tests) {
     const runs = worlds.map((world) => [
       ...Object.entries(features).flatMap(([name, { seen }]) => (seen(world.plan, world) ? [name] : [])),
       ...(hasRestart(world.plan) ? [RESTART] : []),
     ]);
-    const seen = new Set(runs.flat());
-    const declared = storm.features ?? [];
-    for (const name of seen)
-      if (name !== RESTART && !declared.includes(name))
-        problems.push(`storm ${storm.id}: its worlds have ${name}, but its \`features\` do not list that`);
-    for (const name of declared)
-      if (!seen.has(name)) problems.push(`storm ${storm.id}: it lists the feature ${name}, but no world has it`);
-    byProtocol.set(storm.protocol.id, [...(byProtocol.get(storm.protocol.id) ?? []), ...runs]);
+    if (test.kind === 'storm') problems.push(...declarationProblems(test, new Set(runs.flat())));
+    byProtocol.set(test.protocol.id, [...(byProtocol.get(test.protocol.id) ?? []), ...runs]);
   }
   const excludes = (one: string, other: string) => features[one]?.excludes?.includes(other) === true;
   const occursIn = (runs: readonly string[][], name: string) => runs.some((run) => run.includes(name));
   for (const name of Object.keys(features))
-    if (!occursIn([...byProtocol.values()].flat(), name)) problems.push(`no storm has the feature ${name}`);
+    if (!occursIn([...byProtocol.values()].flat(), name)) problems.push(`no storm or sweep has the feature ${name}`);
   for (const runs of byProtocol.values()) {
     const names = [...Object.keys(features), RESTART].filter((name) => occursIn(runs, name));
     for (const [place, one] of names.entries()) {
       for (const other of names.slice(place + 1).filter((it) => !excludes(one, it) && !excludes(it, one))) {
         const both = runs.filter((run) => run.includes(one) && run.includes(other)).length;
         if (both < RUNS_MIN)
-          problems.push(`${one} and ${other} meet in ${both} runs of the storms, but ${RUNS_MIN} are needed`);
+          problems.push(
+            `${one} and ${other} meet in ${both} runs of the storms and sweeps, but ${RUNS_MIN} are needed`,
+          );
       }
     }
   }

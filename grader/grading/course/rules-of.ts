@@ -18,6 +18,7 @@ export function rulesOf(test: Test): readonly Rule[] {
 function statedRulesOf(test: Test): readonly Rule[] {
   switch (test.kind) {
     case 'storm':
+    case 'sweep':
     case 'model-check':
       return test.properties;
     case 'scenario':

@@ -17,6 +17,7 @@ import type { StageDescription } from '../../engine/trace/stage.ts';
 import type { Description } from '../../engine/trace/violation-data.ts';
 import type { Liberty } from './liberty.ts';
 import { referenceName } from './manifest.ts';
+import { type CaseOf, casesOf, type Dimensions, type SweepCase } from './sweep.ts';
 
 export type { Rule, RuleClass } from '../../engine/checkers/property.ts';
 
@@ -134,6 +135,26 @@ export interface Storm extends TestBase {
   readonly features?: readonly string[];
   /** `has` says which of `features` are in this run's mixture. A storm may ignore it for a feature that it is about. */
   readonly world: (draw: Draw, has: Mixture) => PlannedWorld;
+}
+
+/** Every combination of a few values (`sweep.ts`). Its seeds number the cases, and are the same for everybody. */
+export interface Sweep extends TestBase {
+  readonly kind: 'sweep';
+  readonly protocol: Protocol;
+  readonly properties: readonly AnyProperty[];
+  /** A function, so that a grading without this test does not pay for the list. */
+  readonly cases: () => readonly SweepCase[];
+  readonly world: (it: SweepCase, substitutes: Substitutes) => PlannedWorld;
+}
+
+export interface SweepDefinition<D extends Dimensions> extends Pick<Sweep, 'id' | 'title'> {
+  /** A violation counts, but passing earns no points, so no case has to reach a goal. */
+  readonly properties: readonly AnyProperty[];
+  readonly dimensions: D;
+  /** Whether a combination is outside the lab's model, or the same as another. Default: none is. */
+  readonly skips?: (it: CaseOf<D>) => boolean;
+  /** It draws nothing. Only the simulator's own choices, such as timeouts, depend on the case's seed. */
+  readonly world: (it: CaseOf<D>, substitutes: Substitutes) => PlannedWorld;
 }
 
 /** One fixed schedule, which is hand-written unless it is `pinnedFrom` a storm. */
@@ -283,7 +304,7 @@ export interface Fallback extends Partial<Pick<WorldModel, 'network' | 'prunes' 
   readonly restriction: string;
 }
 
-export type Test = Storm | Scenario | ModelCheck | PropertyTest | StatisticalTest;
+export type Test = Storm | Sweep | Scenario | ModelCheck | PropertyTest | StatisticalTest;
 
 export type Visibility = 'public' | 'hidden';
 export interface Suite {
@@ -312,6 +333,12 @@ export const testsOf = (part: string, protocol: Protocol) => ({
   part,
   protocol,
   storm: (test: Omit<Storm, 'kind' | 'part' | 'protocol'>): Storm => ({ kind: 'storm', part, protocol, ...test }),
+  sweep<const D extends Dimensions>(test: SweepDefinition<D>): Sweep {
+    // Its functions only ever get combinations of its own dimensions.
+    const { dimensions, skips, properties, ...rest } = test as unknown as SweepDefinition<Dimensions>;
+    const cases = casesOf(dimensions, skips);
+    return { kind: 'sweep', part, protocol, ...rest, properties: properties.map(unscored), cases };
+  },
   scenario: (
     test: Omit<Scenario, 'kind' | 'part' | 'protocol' | 'script'> & { readonly script: Script },
   ): Scenario => ({

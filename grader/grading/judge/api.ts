@@ -29,13 +29,13 @@ interface Effort {
   /** Skip all long tests except these. The short ones take about a second, and find most mistakes. */
   readonly longTests?: readonly string[] | undefined;
   /**
-   * Failures found by an earlier, longer run. A quick run adds the failing seed to a storm, and runs any other such
-   * test to completion.
+   * Failures found by an earlier, longer run. A quick run adds the failing seed to a storm or a sweep, and runs any
+   * other such test to completion.
    */
   readonly failedBefore?: readonly FailedBefore[] | undefined;
   /** At most this many states per model check. One that needs more is not established. */
   readonly states?: number | undefined;
-  /** At most this many runs per statistical test. One that needs more is not established. */
+  /** At most this many runs per sweep or statistical test. A statistical test that needs more is not established. */
   readonly runs?: number | undefined;
   /**
    * The failures that get a counterexample. Default: the most important one, which also stands in for an id that is
@@ -56,7 +56,7 @@ interface Effort {
 
 /** Which runs to simulate. Default: each test's own number of seeds, from 1. */
 interface Seeds {
-  /** Only this seed, in every storm and statistical test. */
+  /** Only this seed, in every storm, sweep and statistical test. */
   readonly seed?: number | undefined;
   /** With `test` and `seed`: where the run deviates from its seed. */
   readonly choices?: readonly Choice[] | undefined;

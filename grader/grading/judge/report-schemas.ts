@@ -206,6 +206,8 @@ export const Counterexample = Type.Object(
     isUntimed: Type.Optional(Type.Boolean()),
     /** Set if the search for harm has steered the run, so that its test and seed alone do not reproduce it. */
     isWalk: Type.Optional(Type.Boolean()),
+    /** For a sweep: the value of each dimension in this case, in words. A shrunk run may show only some of them. */
+    sweepCase: Type.Optional(Type.String()),
     /** Sentences about the test that no event shows: it has no clock, fixes the random numbers or fills a storage. */
     caveat: Type.Optional(Type.String()),
     /** The number of the event whose handler broke the rule. Absent if no single handler is to blame. */

@@ -179,7 +179,7 @@ export const TestResult = Type.Object(
     id: Type.String(),
     title: Type.String(),
     part: Type.String(),
-    kind: oneOf('storm', 'scenario', 'model-check', 'property-test', 'statistical-test'),
+    kind: oneOf('storm', 'sweep', 'scenario', 'model-check', 'property-test', 'statistical-test'),
     /** For a scenario that is not hand-written: the id of the storm that drew its world. */
     pinnedFrom: Type.Optional(Type.String()),
     visibility: oneOf('public', 'hidden'),

@@ -1,6 +1,7 @@
 /** Derives logbook entries and milestones from a report on the student's own program. */
 
 import type { Manifest } from '../../grading/course/manifest.ts';
+import { retriesOneSeed } from '../../grading/judge/kinds/quick.ts';
 import type { GradeReport, TestResult } from '../../grading/judge/report.ts';
 import { isCutOff } from '../../grading/judge/verdict.ts';
 import {
@@ -41,7 +42,7 @@ export const failureEntries = (lab: string, failed: readonly TestResult[]): Logb
       kind: 'failed',
       lab,
       test: id,
-      seed: kind === 'storm' ? failingSeed : null,
+      seed: retriesOneSeed(kind) ? failingSeed : null,
     }));
 
 export function achievementsOf(

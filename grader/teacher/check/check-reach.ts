@@ -1,19 +1,14 @@
-/** Checks how far a lab's storms reach: which worlds they can draw, and which unexpected mistakes they find. */
+/** Checks how far a lab's storms and sweeps reach: which worlds they have, and which goals. */
 
 import { coverageOf } from '../../grading/course/domain.ts';
 import { featureProblems } from '../../grading/course/features.ts';
 import { worldOf } from '../../grading/course/make-world.ts';
 import { partOf, withoutRemarks } from '../../grading/course/rules-of.ts';
-import type { Test } from '../../grading/course/suite.ts';
 import { worldValidator } from '../../grading/course/validation/validate-suite.ts';
 import { runsOf } from '../../grading/judge/lab/judge-tests.ts';
 import type { CorrectPrograms } from '../../grading/judge/runs/correct-programs.ts';
 import { loadDomain } from '../../grading/loader/load-suite.ts';
-import type { Variant } from '../../grading/loader/variants.ts';
-import { type LabCheck, sourceOf } from './lab-check.ts';
-
-/** Of the variants that once escaped a blind trial, the percentage that storms must catch without any scenario. */
-const ESCAPES_CAUGHT_MIN = 80;
+import type { LabCheck } from './lab-check.ts';
 
 /** Compares the worlds in which a student's program is graded with the lab's domain and features. */
 export async function checkWorlds({ manifest, tests, say }: LabCheck): Promise<void> {
@@ -36,11 +31,14 @@ export async function checkWorlds({ manifest, tests, say }: LabCheck): Promise<v
     const never = missing.length === 0 ? '' : `; never seen: ${missing.join('; ')}`;
     say(missing.length === 0, `part ${part}, ${name}: ${seen}${never}`);
   }
-  const storms = drawn.flatMap(({ test, worlds }) => (test.kind === 'storm' ? [{ storm: test, worlds }] : []));
-  const problems = featureProblems(features, storms);
+  const generated = drawn.flatMap(({ test, worlds }) =>
+    test.kind === 'storm' || test.kind === 'sweep' ? [{ test, worlds }] : [],
+  );
+  const problems = featureProblems(features, generated);
   for (const problem of problems) say(false, problem);
   const names = Object.keys(features);
-  if (problems.length === 0 && names.length > 0) say(true, `features that meet in storms: ${names.join(', ')}`);
+  if (problems.length === 0 && names.length > 0)
+    say(true, `features that meet in storms or sweeps: ${names.join(', ')}`);
 }
 
 /** With seven runs expected to reach a goal, at most one storm in a thousand has none. */
@@ -74,36 +72,4 @@ export function checkGoals({ manifest, tests, isFull, say }: LabCheck, correct: 
       for (const problem of problems) say(false, `${label}: ${problem} (needs ${needed})`);
     }
   }
-}
-
-/** A scenario catches only the mistake that it was written for. A storm that catches it may also catch the next. */
-export async function checkEscapes(
-  variants: readonly Variant[],
-  { tests, grade, say }: Pick<LabCheck, 'tests' | 'grade' | 'say'>,
-): Promise<void> {
-  const escaped = variants.filter(({ hasEscaped }) => hasEscaped);
-  const missed: string[] = [];
-  for (const variant of escaped) {
-    const catchingTest = tests.find(({ id }) => id === variant.caughtBy);
-    // The storms that are likeliest to catch it run first.
-    const distance = (test: Test) => {
-      if (test === catchingTest) return 0;
-      return test.part === catchingTest?.part ? 1 : 2;
-    };
-    const storms = tests.filter(({ kind }) => kind === 'storm').sort((a, b) => distance(a) - distance(b));
-    let isCaught = false;
-    for (const { id } of storms) {
-      const report = await grade(sourceOf(variant), { test: id });
-      isCaught = typeof report !== 'string' && report.tests.some(({ runs }) => runs.failed > 0);
-      if (isCaught) break;
-    }
-    if (!isCaught) missed.push(variant.id);
-  }
-  const caught = escaped.length - missed.length;
-  if (escaped.length > 0)
-    say(
-      caught * 100 >= escaped.length * ESCAPES_CAUGHT_MIN,
-      `storms alone catch ${caught} of the ${escaped.length} variants that once escaped a trial (they need ` +
-        `${ESCAPES_CAUGHT_MIN} %)${missed.length === 0 ? '' : `; missed: ${missed.join(', ')}`}`,
-    );
 }

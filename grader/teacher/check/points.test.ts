@@ -6,7 +6,6 @@ import type { GradeReport } from '../../grading/judge/report.ts';
 import type { ProgramSource } from '../../grading/loader/read-program.ts';
 import type { Variant } from '../../grading/loader/variants.ts';
 import { checkPoints, weightProblems } from './check-points.ts';
-import { checkEscapes } from './check-reach.ts';
 
 const rules = [
   { id: 'agreement', class: 'safety', isGuarantee: true },
@@ -139,19 +138,4 @@ describe('the scores', () => {
     expect(await claim({ scores: { bound: 'least', points: 51 } })).toHaveLength(1);
     expect(await claim({ scores: { bound: 'most', points: 49 } })).toHaveLength(1);
   });
-});
-
-test.each([
-  [5, true],
-  [4, false],
-])('of %i variants that escaped a trial, only a scenario catches one', async (count, isEnough) => {
-  const escaped = Array.from({ length: count }, (_, i) => variant('vote', { id: `v${i}`, hasEscaped: true }));
-  const lines: unknown[] = [];
-  await checkEscapes([...escaped, variant('vote')], {
-    tests,
-    grade: async (source, asked) =>
-      ({ tests: [{ runs: { failed: Number(idOf(source) !== 'v0' || asked.test === 'scenario') } }] }) as GradeReport,
-    say: (...line) => lines.push(line),
-  });
-  expect(lines).toEqual([[isEnough, expect.stringMatching(/missed: v0$/)]]);
 });

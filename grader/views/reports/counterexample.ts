@@ -371,15 +371,18 @@ export function runWords(test: FailedTest): string {
     return `a random schedule from the test ${test.pinnedFrom}, the same in every grading; ${events}`;
   if (test.kind === 'scenario') return `a hand-written schedule, ${events}`;
   const seed = counterexample.seed === null ? '' : `seed ${counterexample.seed}, `;
-  const among = runs.tried === 1 ? 'the only run' : `${count(runs.failed)} of ${count(runs.tried)} runs failed`;
+  const unit = test.kind === 'sweep' ? 'case' : 'run';
+  const among = runs.tried === 1 ? 'the only run' : `${count(runs.failed)} of ${plural(runs.tried, unit)} failed`;
   return `${seed}${events}; ${among}`;
 }
 
 /** A title describes the whole test, of which a counterexample may be only a part. */
 export function titleWords({ id, title, kind, counterexample }: FailedTest): string {
   if (counterexample.isWalk) return `the search for harm, with the nodes of ${id} and a schedule of its own`;
-  const mayBePartial = kind === 'storm' || kind === 'scenario' || isShrunk(counterexample);
-  return `${id}: ${title}${mayBePartial ? ' (this run may show only part of it)' : ''}`;
+  const { sweepCase } = counterexample;
+  const mayBePartial = kind === 'storm' || kind === 'sweep' || kind === 'scenario' || isShrunk(counterexample);
+  const thisCase = sweepCase === undefined ? '' : `. This case has ${sweepCase}`;
+  return `${id}: ${title}${thisCase}${mayBePartial ? ' (this run may show only part of it)' : ''}`;
 }
 
 /** Whether shrinking removed events. Merely rounding the times is not worth mentioning. */
@@ -410,7 +413,7 @@ export function rerunCommand(report: GradeReport, test: FailedTest, saving: Savi
     const replay = replayCommand(test.counterexample, saving);
     return replay === undefined ? showCommand(report, test.failure) : `${replay} --live`;
   }
-  const seeded = (test.kind === 'storm' || test.kind === 'statistical-test') && seed !== null;
+  const seeded = ['storm', 'sweep', 'statistical-test'].includes(test.kind) && seed !== null;
   // The same run may have a more important failure, and a named test stops at a flood only on request.
   const showFlag = test.failure === report.failures[0]?.id && test.failure !== 'flood' ? '' : ` --show ${test.failure}`;
   return gradeCommand(report, `--test ${test.id}${seeded ? ` --seed ${seed}` : ''}${showFlag}`);

@@ -169,10 +169,14 @@ const failuresMax = 25;
 export function testRunWords({ seeds }: GradeReport, test: TestResult): string {
   const { tried, failed } = test.runs;
   const stopped = failed === failuresMax && seeds.perStorm !== tried ? '; stopped early' : '';
-  const failing = tried === 1 ? '1 run failed' : `${count(failed)} of ${count(tried)} runs failed${stopped}`;
+  const runsOf = (unit: string) => {
+    if (failed === 0) return plural(tried, unit);
+    return tried === 1 ? `1 ${unit} failed` : `${count(failed)} of ${plural(tried, unit)} failed${stopped}`;
+  };
   const cases = tried === 0 ? 'property test' : plural(tried, 'case');
   const words = {
-    storm: failed === 0 ? plural(tried, 'run') : failing,
+    storm: runsOf('run'),
+    sweep: tried === 0 ? 'sweep' : runsOf('case'),
     scenario: 'scenario',
     'model-check': 'model check',
     'property-test':

@@ -1,6 +1,7 @@
 /** How far a student has got in a lesson, as far as the reports so far can tell. */
 
 import { partOfStep } from '../../grading/course/lesson-steps.ts';
+import { retriesOneSeed } from '../../grading/judge/kinds/quick.ts';
 import type { GradeReport, PartResult } from '../../grading/judge/report.ts';
 import { isWaiting, nextStepOf } from '../../views/reports/next-step.ts';
 import { isBlocked } from '../../views/reports/problems.ts';
@@ -46,4 +47,4 @@ export const failedBeforeIn = ({ tests }: GradeReport): NonNullable<Request['fai
   tests
     .filter(({ kind }) => kind !== 'scenario' && kind !== 'property-test')
     .filter(({ verdict, why }) => verdict === 'violated' || verdict === 'threw' || why === 'endless')
-    .map(({ id, kind, failingSeed }) => ({ test: id, seed: kind === 'storm' ? failingSeed : null }));
+    .map(({ id, kind, failingSeed }) => ({ test: id, seed: retriesOneSeed(kind) ? failingSeed : null }));

@@ -92,6 +92,13 @@ const test = byKind<Suite.Test>(
       features: optional(list(text)),
       world: drawsWorld,
     },
+    sweep: {
+      ...common,
+      protocol,
+      properties,
+      cases: func,
+      world: described('a function that builds the world of a case: (it) => ({ plan, workload })', func),
+    },
     scenario: {
       ...common,
       protocol,

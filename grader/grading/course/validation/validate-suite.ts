@@ -95,8 +95,10 @@ function suiteProblems(suite: Suite, manifest: Manifest): string[] {
       problems.push(`longScenarios names "${id}", but the lab has no scenario with that name.`);
   for (const id of Object.keys(manifest.quick ?? {})) {
     const kind = tests.find((test) => test.id === id)?.kind;
-    if (kind !== 'storm' && kind !== 'model-check' && kind !== 'statistical-test')
-      problems.push(`quick names "${id}", but the lab has no storm, model check or statistical test with that name.`);
+    if (kind === undefined || kind === 'scenario' || kind === 'property-test')
+      problems.push(
+        `quick names "${id}", but the lab has no storm, sweep, model check or statistical test with that name.`,
+      );
   }
   for (const id of Object.keys(manifest.messageBudget?.tests ?? {}))
     if (!testsAndChecks(suite).some((test) => test.id === id))

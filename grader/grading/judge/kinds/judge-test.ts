@@ -163,7 +163,7 @@ function simulateRuns(job: TestJob, test: WorldTest, runner: Runner) {
   };
   /** Whether a quick run can stop at the end of its share. */
   const isClear = () => {
-    if (tally.failed > 0) return true;
+    if (tally.failed > 0 || test.kind === 'sweep') return true;
     if (test.kind === 'statistical-test') return metrics?.areClear(tally.tried);
     const scored = test.properties.filter(({ id }) => isOwn(job, id) && !scoring.isRemark(id));
     return scored.every((property) => tally.property(property).verdict === 'passed');

@@ -15,8 +15,8 @@ const STATES = 15_000;
 export interface Share {
   /**
    * A storm stops after a multiple of this many seeds, once it has failed or reached the goals of all its rules. A
-   * statistical test stops after a multiple of this many runs, once its metrics are clear. A model check stops after
-   * this many states. 0 skips the test.
+   * statistical test stops after a multiple of this many runs, once its metrics are clear. A sweep stops after this
+   * many cases, and a model check after this many states. 0 skips the test.
    */
   readonly size: number;
   /** If a model check finds nothing in these states, it continues until it finishes or finds a violation. */
@@ -39,6 +39,9 @@ export function shareOf(job: LabJob, test: Test, runs: number): Share | undefine
       const size = stated ?? Math.min(SEEDS_MAX, Math.max(SEEDS_MIN, Math.ceil(runs * SEEDS_SHARE)));
       return { size: hasFailed ? size + 1 : size };
     }
+    case 'sweep':
+      if (isNamed || failed?.seed === null || job.seed !== undefined) return undefined;
+      return { size: (stated ?? 0) + (hasFailed ? 1 : 0) };
     case 'statistical-test': {
       const isLimited = job.seed !== undefined || job.runs !== undefined;
       return isNamed || hasFailed || isLimited || stated === undefined ? undefined : { size: stated };
@@ -50,3 +53,6 @@ export function shareOf(job: LabJob, test: Test, runs: number): Share | undefine
       return test satisfies never;
   }
 }
+
+/** Whether a quick run can repeat an earlier failure of such a test by its seed. Any other is run to completion. */
+export const retriesOneSeed = (kind: Test['kind']): boolean => kind === 'storm' || kind === 'sweep';

@@ -69,7 +69,7 @@ export function keysOf(
     const literals = files.map((name) => built.literals?.[name]);
     const failed = job.failedBefore?.filter(({ test }) => test === id) ?? [];
     // These are the same for every student.
-    const drawnFrom = kind === 'scenario' || kind === 'model-check' ? undefined : (batch ?? job.official);
+    const drawnFrom = ['scenario', 'sweep', 'model-check'].includes(kind) ? undefined : (batch ?? job.official);
     const budget = messagesMaxOf(manifest, id);
     const code = hashOf([common, codeOf(id), drawnFrom, id, budget, job.test === id, failed, sources, literals]);
     return { code, text: hashOf([code, used.map((name) => texts.get(name))]) };

@@ -184,14 +184,17 @@ function triggersIn(
     }));
 }
 
-/** Each failure of the test once, with the number of runs that have it. That is an estimate if the test ended early. */
+/**
+ * Each failure of the test once, with the number of runs that have it. That is an estimate if the test ended early. A
+ * sweep counts as one run, because its cases are aimed, and say nothing about how often a storm fails.
+ */
 function failuresIn(test: Test, found: JudgedTest | undefined) {
   if (found === undefined) return [];
   const { failures, result } = found;
   const scale = test.kind === 'storm' ? runsOf(test) / (result.runs.tried - (result.runs.extra ?? 0)) : 1;
   return failures
     .filter((failure, place) => failures.findIndex(({ id }) => id === failure.id) === place)
-    .map((failure) => ({ test, failure, runs: (failure.runs ?? 1) * scale }));
+    .map((failure) => ({ test, failure, runs: test.kind === 'sweep' ? 1 : (failure.runs ?? 1) * scale }));
 }
 
 /**

@@ -30,7 +30,11 @@ const reachOf = (test: Test): number =>
   );
 
 /** After a longer run, it is worth looking for a shorter one with the same failure. A script hardly shrinks. */
-const clearMax: { readonly [K in Test['kind']]?: number } = { scenario: EVENTS_AIM, storm: EVENTS_SHRINKABLE };
+const clearMax: { readonly [K in Test['kind']]?: number } = {
+  scenario: EVENTS_AIM,
+  storm: EVENTS_SHRINKABLE,
+  sweep: EVENTS_SHRINKABLE,
+};
 
 /** The severity of a run with too many events or messages. It would make even the short tests slow. */
 const CUT_OFF = -1;

@@ -114,7 +114,7 @@ export function withCheckedDiagnoses(
 ): Failure[] {
   const candidates = groups
     .flatMap(({ all }) => all)
-    .filter(({ test }) => test.kind === 'storm' || test.kind === 'scenario')
+    .filter(({ test }) => ['storm', 'sweep', 'scenario'].includes(test.kind))
     .filter(({ failure }) => ['violated', 'threw'].includes(failure.verdict) && failure.length <= witnessesMax.events)
     .sort((a, b) => a.failure.length - b.failure.length);
   const known = new Map<Occurrence, boolean>();

@@ -2,7 +2,7 @@
 import type { AnyProperty } from '../../../engine/checkers/property.ts';
 import type { Manifest } from '../../course/manifest.ts';
 import { isRemark } from '../../course/rules-of.ts';
-import { filesOf, type Scenario, type Storm, type Test } from '../../course/suite.ts';
+import { filesOf, type Scenario, type Storm, type Sweep, type Test } from '../../course/suite.ts';
 import { isStep, showsHarmOf } from '../kinds/test-failure.ts';
 import type { PartResult } from '../report.ts';
 import type { HarmSearch } from '../runs/search-harm.ts';
@@ -63,7 +63,11 @@ function stepsOf(part: string, tests: readonly Test[]): AnyProperty[] {
 }
 
 /** The test with only this step, as it or else the step's part judges it. */
-export function withOnlyStep<T extends Storm | Scenario>(test: T, step: Occurrences, tests: readonly Test[]): T {
+export function withOnlyStep<T extends Storm | Sweep | Scenario>(
+  test: T,
+  step: Occurrences,
+  tests: readonly Test[],
+): T {
   const isIt = ({ id, isGuarantee }: AnyProperty) => id === step.all[0].failure.id && !isGuarantee;
   const own = test.properties.filter(isIt);
   return { ...test, properties: own.length > 0 ? own : stepsOf(step.part, tests).filter(isIt) };

@@ -9,7 +9,7 @@ import { GuestGone } from '../../sandbox/process/frames.ts';
 import type { Asked, CachedResult, Progress } from '../api.ts';
 import { harmFoundIn, judgeTest, stoppedIn, type TestJob, unjudged } from '../kinds/judge-test.ts';
 import { budgetOf, onFloodOf } from '../kinds/message-budget.ts';
-import { shareOf } from '../kinds/quick.ts';
+import { retriesOneSeed, shareOf } from '../kinds/quick.ts';
 import type { Counterexample } from '../report.ts';
 import { type Origin, withTranscriptFields } from '../runs/counterexample.ts';
 import type { RunCache } from '../runs/run-cache.ts';
@@ -32,6 +32,7 @@ const PROGRESS_EVERY = 16;
 /** How many runs a test has when the request sets no number. */
 export function runsOf(test: Test): number {
   if (test.kind === 'storm') return test.seeds ?? SEEDS;
+  if (test.kind === 'sweep') return test.cases().length;
   return test.kind === 'statistical-test' ? test.runs : 1;
 }
 
@@ -209,7 +210,7 @@ function testJobOf(job: LabJob, suite: Suite, test: Test, session: GradingSessio
     manifest,
     test,
     visibility: visibilityOf(test, suite),
-    seeds: test.kind === 'statistical-test' ? seeds.slice(0, job.runs) : seeds,
+    seeds: test.kind === 'statistical-test' || test.kind === 'sweep' ? seeds.slice(0, job.runs) : seeds,
     statesMax: job.states,
     share: shareOf(job, test, runsOf(test)),
     // The check of a step earns no points, so it never has to finish a flood.
@@ -290,7 +291,8 @@ function seedsFor(job: LabJob, test: Test, { officialSeed }: GradingSession): re
   if (job.seed !== undefined) return [job.seed];
   const count = test.kind === 'storm' ? (job.seeds ?? runsOf(test)) : runsOf(test);
   // A scenario has one run. Its seed still orders what happens at one instant, so it must not depend on the course key.
-  const official = test.kind === 'scenario' ? undefined : job.official;
+  // Nor must a sweep's seeds, which number its cases.
+  const official = test.kind === 'scenario' || test.kind === 'sweep' ? undefined : job.official;
   const first = test.kind === 'storm' ? (job.firstSeed ?? 1) : 1;
   const seeds = Array.from({ length: count }, (_, place) => {
     if (official === undefined) return first + place;
@@ -298,6 +300,6 @@ function seedsFor(job: LabJob, test: Test, { officialSeed }: GradingSession): re
     return officialSeed(official, job.manifest.id, test.id, place);
   });
   const failed =
-    test.kind === 'storm' && isQuick(job) ? job.failedBefore?.find((it) => it.test === test.id) : undefined;
+    retriesOneSeed(test.kind) && isQuick(job) ? job.failedBefore?.find((it) => it.test === test.id) : undefined;
   return typeof failed?.seed === 'number' ? [...new Set([failed.seed, ...seeds])] : seeds;
 }

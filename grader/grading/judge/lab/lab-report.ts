@@ -110,7 +110,7 @@ export function reportOf(job: LabJob, suite: Suite, judged: readonly JudgedTest[
   const recorded = job.showsMore && job.official ? withRecordedRuns(checked, groups, runBy(describeUnshrunk)) : checked;
   const failures = withHarm(recorded, groups, (harm, step) => {
     const test = wanted.find(({ id }) => id === harm.test.id);
-    if (test?.kind !== 'storm' && test?.kind !== 'scenario') return undefined;
+    if (test?.kind !== 'storm' && test?.kind !== 'sweep' && test?.kind !== 'scenario') return undefined;
     const withStep = {
       ...shrinking,
       test: withOnlyGuarantees(test),

@@ -31,6 +31,7 @@ const ranks: { readonly [K in Test['kind']]: readonly [even: number, odd: number
   scenario: [1, 1],
   'property-test': [1, 1],
   storm: [0, 3],
+  sweep: [0, 3],
   'statistical-test': [2, 2],
   'model-check': [3, 0],
 };

@@ -11,7 +11,7 @@ import { typeOf, word } from '../../../engine/trace/short.ts';
 import { shorten } from '../../../engine/trace/text.ts';
 import { makeWorld, type Run, type WorldTest } from '../../course/make-world.ts';
 import type { Counterexample } from '../report.ts';
-import { setupOf, withoutRun } from './counterexample.ts';
+import { caseFieldOf, setupOf, withoutRun } from './counterexample.ts';
 import type { RunSummary } from './run-summary.ts';
 
 /** How many of the last events are counted: enough to see what repeats. At most twice as many are kept. */
@@ -38,7 +38,7 @@ export function describeEndless(
   const world = makeWorld(test, run, new Player(new Reader(answers)), () => ({ ...blind, event }), bounds);
   if (outcome?.kind !== 'events-max' || world.run().kind !== 'events-max')
     throw new Error('an endless run ended when it was replayed');
-  const drawn = test.kind === 'storm' || test.kind === 'statistical-test';
+  const drawn = test.kind !== 'scenario' && test.kind !== 'model-check';
   // The run was stopped in its last handler, which lacks some of its effects.
   const counted = last.slice(-COUNTED, -1);
   const setup = setupOf(test, world, 'The run does not end.');
@@ -59,6 +59,7 @@ export function describeEndless(
     ...withoutRun(`${drawn ? `Seed ${run.seed}: a` : 'A'} ${what}: ${describeLoop(loop)}.`),
     cause: causeOf(loop.map(({ event }) => event)),
     seed: drawn ? run.seed : null,
+    ...caseFieldOf(test, run.seed),
     ...setup,
     facts: facts.toSorted((a, b) => a.ref - b.ref),
     ...(facts[0] && { focus: facts[0].event }),

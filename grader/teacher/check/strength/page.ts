@@ -3,6 +3,7 @@ import type { Verdict } from '../../../grading/judge/report.ts';
 import { hang } from '../../../views/reports/layout.ts';
 import { count, plural } from '../../../views/reports/style.ts';
 import type { Mutant } from '../mutants.ts';
+import { type CellCoverage, coverageRows, coverageText, RUNS_MIN } from './cells.ts';
 import { QUICK } from './grade-all.ts';
 import { killersOf } from './results.ts';
 import { type Statistics, scoreMin } from './statistics.ts';
@@ -25,12 +26,15 @@ const COLUMNS = 120;
 /** A wrapped paragraph, or a list item if `lead` is its bullet. */
 const prose = (text: string, lead = ''): string => hang(lead, text.replace(/\s+/g, ' '), COLUMNS).join('\n');
 
-export function renderPage(statistics: Statistics, measurement: Measurement): string {
+/** `coverage`: undefined if the lab declares no cells. */
+export function renderPage(statistics: Statistics, measurement: Measurement, coverage?: CellCoverage): string {
   const sections = [
     head(statistics, measurement),
     summary(statistics),
     tests(statistics),
     smallestSet(statistics),
+    onlyScenarios(statistics),
+    coverage === undefined ? '' : cells(coverage),
     mutants(statistics),
     matrix(statistics),
     alarms(statistics),
@@ -48,9 +52,9 @@ ${prose(`Measured on ${day}${commit === undefined ? '' : ` at commit ${commit}`}
 
 ${prose(`Seeds per storm: ${count(seeds.passing)} for the solution and the alternatives, which must pass, and
 ${fullSeeds(seeds.full)} for the variants. A mutant first gets ${count(seeds.quick)} seeds, ${count(QUICK.states)} states
-per model check and ${plural(QUICK.runs, 'run')} per statistical test. If it survives, it is graded like a variant, with
-each model check’s own bound. Only the tests that use a changed file are run. A program is killed if it loses points.
-The kill is credited to the tests that find an error or, if none does, to those that are inconclusive.`)}`;
+per model check and ${plural(QUICK.runs, 'run')} per sweep or statistical test. If it survives, it is graded like a
+variant, with each model check’s own bound. Only the tests that use a changed file are run. A program is killed if it
+loses points. The kill is credited to the tests that find an error or, if none does, to those that are inconclusive.`)}`;
 
 const fullSeeds = (full: number | undefined): string => (full === undefined ? 'each storm’s default' : count(full));
 
@@ -136,6 +140,30 @@ function smallestSet(statistics: Statistics): string {
     (it) => it !== undefined,
   );
   return [`## ${smallestSetTitle(statistics)}`, ...paragraphs.map((it) => prose(it))].join('\n\n');
+}
+
+/** They show where the storms and sweeps do not reach. */
+function onlyScenarios({ tests, variants }: Statistics): string {
+  const scenarios = tests.flatMap(({ test }) => (test.kind === 'scenario' ? test.id : []));
+  const ids = variants
+    .filter((it) => killersOf(it).length > 0 && killersOf(it).every((test) => scenarios.includes(test)))
+    .map(({ variant }) => variant.id);
+  return ids.length === 0
+    ? ''
+    : `## Variants that only scenarios catch: ${ids.length}\n\n${prose(`${ids.join(', ')}.`)}`;
+}
+
+function cells(coverage: CellCoverage): string {
+  const heads = ['program', `in ${RUNS_MIN} runs or more`, 'in fewer', 'never'];
+  const rows = coverageRows(coverage).map((row) => row.map(String));
+  const problems = coverage.problems.map((problem) => prose(problem, '- ')).join('\n');
+  return [
+    '## Cells',
+    prose(`The cells are declared in [cells.ts](cells.ts), with the reason for each that is impossible. There are
+      ${coverageText(coverage)}. This is how often the storms and sweeps reach the possible ones with each program:`),
+    table(heads, rows),
+    ...(problems === '' ? [] : [`To fix:\n\n${problems}`]),
+  ].join('\n\n');
 }
 
 function mutants({ portedVariants, mutants: { explained, survivors } }: Statistics): string {

@@ -1,0 +1,55 @@
+/** How a sweep is graded. */
+import { expect, test, vi } from 'vitest';
+import { rerunCommand, runWords, titleWords } from '../../../views/reports/counterexample.ts';
+import { readProgram } from '../../loader/read-program.ts';
+import type { Asked } from '../api.ts';
+import { officialKeyOf } from '../lab/official.ts';
+import { gradeLocally } from '../workers/grade-locally.ts';
+
+vi.mock(import('../../loader/load-suite.ts'), async (original) => {
+  const real = await original();
+  const { outages } = await import('#dev/swept-lab');
+  return { ...real, loadSuite: async (lab: string) => ({ ...(await real.loadSuite(lab)), hidden: [outages] }) };
+});
+
+const lab = '00-warm-up';
+
+async function grade(variant: string | undefined, asked: Asked = {}) {
+  const program = readProgram(lab, variant === undefined ? { kind: 'solution' } : { kind: 'variant', id: variant });
+  const outcome = await gradeLocally({ lab, program, tests: ['outages'], ...asked });
+  if (outcome.kind !== 'graded') throw new Error(outcome.kind);
+  const { report } = outcome;
+  return { report, result: report.tests[0]!, failure: report.failures[0] };
+}
+
+const WRONG = 'gives-up-after-five';
+
+test('the solution passes every case', async () => {
+  expect((await grade(undefined)).result).toMatchObject({ kind: 'sweep', verdict: 'passed', runs: { tried: 8 } });
+});
+
+test('a failure is shrunk, names its case, and says how to run it again', async () => {
+  const { report, result, failure } = await grade(WRONG);
+  expect(result.runs).toEqual({ tried: 8, failed: 2 });
+  const counterexample = failure!.counterexample!;
+  expect(counterexample.shrunk).not.toBeNull();
+  const failed = { ...result, failure: failure!.id, counterexample };
+  expect(titleWords(failed)).toMatch(/This case has condition: messages (to|from) s are lost; duration: 5000 \(this/);
+  expect(runWords(failed)).toMatch(/; 2 of 8 cases failed$/);
+  expect(rerunCommand(report, failed, {} as never)).toContain(`--test outages --seed ${counterexample.seed}`);
+  const again = await grade(WRONG, { test: 'outages', seed: counterexample.seed! });
+  expect(again.failure?.counterexample?.events).toEqual(counterexample.events);
+});
+
+test('every student gets the same cases, whatever the course key', async () => {
+  const official = officialKeyOf('A course key that is long enough', 'ada');
+  expect((await grade(WRONG, { official })).result).toEqual((await grade(WRONG)).result);
+});
+
+test('a quick run leaves it out, except for a case that has failed before', async () => {
+  expect((await grade(WRONG, { quick: true })).result).toMatchObject({ why: 'quick', runs: { tried: 0 } });
+  const failedBefore = [{ test: 'outages', seed: (await grade(WRONG)).result.failingSeed }];
+  expect((await grade(WRONG, { quick: true, failedBefore })).result.runs).toEqual({ tried: 1, failed: 1 });
+  expect((await grade(undefined, { quick: true, failedBefore })).result.runs).toEqual({ tried: 1, failed: 0 });
+  expect((await grade(undefined, { quick: true, test: 'outages' })).result.runs.tried).toBe(8);
+});

@@ -1,0 +1,106 @@
+/**
+ * A catch must not be luck. Each student gets other seeds, so a variant that fails one run with ours may pass with
+ * theirs. These checks estimate how likely that is.
+ */
+import { withOnly } from '../../grading/course/rules-of.ts';
+import type { Storm, Sweep, Test } from '../../grading/course/suite.ts';
+import { affectedTests } from '../../grading/judge/lab/affected.ts';
+import { runsOf } from '../../grading/judge/lab/judge-tests.ts';
+import type { ProgramLoader } from '../../grading/judge/runs/correct-programs.ts';
+import type { Variant } from '../../grading/loader/variants.ts';
+import { type LabCheck, sourceOf } from './lab-check.ts';
+
+/** A catch is certain if at most one grading in a thousand misses it. That takes about seven failing runs (e⁻⁷). */
+export const MISS_MAX = 1 / 1000;
+
+/** A storm that has failed is measured over at most this many times its own runs. */
+const REPETITIONS = 4;
+
+/** Of the variants that once escaped a blind trial, the percentage that must be caught without any scenario. */
+const ESCAPES_CAUGHT_MIN = 80;
+
+interface Sample {
+  tried: number;
+  failed: number;
+}
+
+/**
+ * The probability that so many new runs all pass, by the rule of succession. The prior favours no order of magnitude
+ * of the failure rate, so one early failure is weak evidence, and none is no evidence.
+ */
+function missProbability({ tried, failed }: Sample, runs: number): number {
+  let probability = 1;
+  for (let passed = 0; passed < runs; passed++) probability *= 1 - failed / (tried + passed + 1);
+  return probability;
+}
+
+/**
+ * The probability that a grading with these tests misses a program. It stops as soon as that is below `MISS_MAX`, so
+ * list the likeliest tests first.
+ */
+export function missIn<T extends Storm | Sweep>(tests: readonly T[], failsIn: (test: T) => (seed: number) => boolean) {
+  const samples = tests.map((test) => ({ test, fails: failsIn(test), tried: 0, failed: 0 }));
+  const miss = () => samples.reduce((product, it) => product * missProbability(it, runsOf(it.test)), 1);
+  for (let round = 1; round <= REPETITIONS; round++) {
+    for (const sample of samples.filter(({ failed }) => round === 1 || failed > 0)) {
+      while (sample.tried < round * runsOf(sample.test)) {
+        sample.tried++;
+        if (!sample.fails(sample.tried)) continue;
+        sample.failed++;
+        // Everybody gets the same cases of a sweep.
+        if (sample.test.kind === 'sweep') return 0;
+        if (miss() <= MISS_MAX) return miss();
+      }
+    }
+  }
+  return miss();
+}
+
+/** The probability that the storms and sweeps miss the variant. With `rule`, only a violation of that rule counts. */
+export async function missOf(variant: Variant, all: readonly Test[], load: ProgramLoader, rule?: string) {
+  const program = await load(sourceOf(variant));
+  if (program === undefined) return 1;
+  const named = all.find(({ id }) => id === variant.caughtBy);
+  const distance = (test: Test) => Number(test.id !== named?.id) + Number(test.part !== named?.part);
+  const changed = variant.edits.map(({ file }) => file);
+  const tests = affectedTests(all, program.files, changed)
+    .filter((test) => test.kind === 'storm' || test.kind === 'sweep')
+    .map((test) => (rule === undefined ? test : withOnly(test, rule)))
+    .filter(({ properties }) => properties.length > 0)
+    .sort((a, b) => distance(a) - distance(b));
+  return missIn(tests, (test) => {
+    const { simulate } = program.inTest(test);
+    return (seed) => ['violated', 'node-error', 'endless'].includes(simulate({ seed, choices: [] }).ending.kind);
+  });
+}
+
+/** A variant that names a storm must violate its own rule with any course key. Other tests have fixed seeds. */
+export async function checkLuck(variant: Variant, { tests, say }: LabCheck, load: ProgramLoader): Promise<void> {
+  const { id, caughtBy, breaks } = variant;
+  if (!tests.some((test) => test.id === caughtBy && test.kind === 'storm')) return;
+  const miss = await missOf(variant, tests, load, breaks);
+  if (miss > MISS_MAX)
+    say(
+      false,
+      `variant ${id}: about ${Math.ceil(1000 * miss)} gradings in 1,000 miss that it violates ${breaks}, and 1 may. ` +
+        `Make ${caughtBy} draw its failing worlds more often, add them to a sweep, or name a test with fixed seeds`,
+    );
+}
+
+/** A scenario catches only the mistake that it was written for. A storm or a sweep may also catch the next. */
+export async function checkEscapes(
+  variants: readonly Variant[],
+  { tests, say }: Pick<LabCheck, 'tests' | 'say'>,
+  load: ProgramLoader,
+): Promise<void> {
+  const escaped = variants.filter(({ hasEscaped }) => hasEscaped);
+  const missed: string[] = [];
+  for (const variant of escaped) if ((await missOf(variant, tests, load)) > MISS_MAX) missed.push(variant.id);
+  const caught = escaped.length - missed.length;
+  if (escaped.length > 0)
+    say(
+      caught * 100 >= escaped.length * ESCAPES_CAUGHT_MIN,
+      `storms and sweeps are certain to catch ${caught} of the ${escaped.length} variants that once escaped a trial ` +
+        `(they need ${ESCAPES_CAUGHT_MIN} %)${missed.length === 0 ? '' : `; not certain: ${missed.join(', ')}`}`,
+    );
+}
