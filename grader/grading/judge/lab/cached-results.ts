@@ -83,8 +83,8 @@ export function keysOf(
   for (const storm of usable.filter(({ kind }) => kind === 'storm'))
     for (const batch of extraBatchesOf(job)) keys.set(resultId(storm.id, batch), keyOf(storm, batch));
   if (extraBatchesOf(job).length === 0) return keys;
-  // The search for harm may use any storm or scenario, but no secret seed.
-  const worlds = usable.flatMap((it) => (it.kind === 'storm' ? keyOf(it, 0) : it.kind === 'scenario' ? keyOf(it) : []));
+  // The search for harm may use any storm, sweep or scenario, but no secret seed.
+  const worlds = usable.filter(({ kind }) => ['storm', 'sweep', 'scenario'].includes(kind)).map((it) => keyOf(it, 0));
   const searched = [job.parts, job.part, manifest.parts.map(({ harmSearch, bonus }) => [harmSearch, bonus])];
   for (const batch of manifest.parts.flatMap(({ id }) => [harmBatch(id), harmBatch(id, true)])) {
     const hashOfAll = (kind: keyof Keys) => hashOf([batch, searched, worlds.map((it) => it[kind])]);

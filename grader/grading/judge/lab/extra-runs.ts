@@ -16,8 +16,9 @@ import { givenFiles } from '../../course/manifest.ts';
 import { filesOf, type Rule, type Storm, type Suite, type Test } from '../../course/suite.ts';
 import { failingSeedOf, severityOf, type TestFailure } from '../kinds/test-failure.ts';
 import type { PartResult } from '../report.ts';
+import type { SweptCase } from '../runs/search-harm.ts';
 import { onOneRule, type RuleVerdict, worstOf } from '../verdict.ts';
-import { hostOf, lacksHarm } from './harm.ts';
+import { casesWithSteps, hostOf, lacksHarm } from './harm.ts';
 import { runsOf, wantedTests } from './judge-tests.ts';
 import { extraBatchesOf, isHarmBatch, type LabJob, withImported } from './lab-job.ts';
 import { costOf, hasEndlessRun, isAtStake, type JudgedTest, scoreParts } from './score.ts';
@@ -42,7 +43,7 @@ interface Trigger extends Pick<TestFailure, 'id' | 'verdict'> {
 export interface Examiner {
   readonly batchOf: (storm: Storm, batch: number) => JudgedTest;
   /** Undefined if the part allows no search. `isHarmShown`: it only has to connect that harm with a step. */
-  readonly harmIn: (part: string, isHarmShown: boolean) => JudgedTest | undefined;
+  readonly harmIn: (part: string, isHarmShown: boolean, cases: readonly SweptCase[]) => JudgedTest | undefined;
 }
 
 /** `given`: the wanted tests by id. Returns the same, with the failures that further runs find. */
@@ -85,7 +86,7 @@ export function withExtraRuns(
     for (const part of parts.filter((it) => !searched.has(it.id) && lacksHarm(it, results))) {
       if (isUnfinished(hostOf(part.id, job.manifest)?.id, results)) continue;
       searched.add(part.id);
-      const harm = harmIn(part.id, Boolean(part.cap?.harm));
+      const harm = harmIn(part.id, Boolean(part.cap?.harm), casesWithSteps(part.id, results));
       harmSearchRuns += harm?.result.runs.tried ?? 0;
       if (harm !== undefined) return harm;
     }
@@ -208,9 +209,10 @@ const mayDependOnSeeds = ({ kind }: Test, { severity, excused }: TestFailure): b
 /** Only the failures of the extra runs count. They neither establish a rule nor leave one open. */
 function withBatch(before: JudgedTest, extra: JudgedTest): JudgedTest {
   const { tried, failed, extra: extraBefore = 0 } = before.result.runs;
-  // The search's runs belong to many tests, so a test counts only the one that failed.
-  const { runs: all } = extra.result;
-  const added = isHarmBatch(extra.batch) ? { ...all, tried: all.failed } : all;
+  // The search's runs belong to many tests, so a test counts only the one that failed. A sweep counts only its cases.
+  const { runs: all, kind } = extra.result;
+  const searched = kind === 'sweep' ? 0 : all.failed;
+  const added = isHarmBatch(extra.batch) ? { tried: searched, failed: searched } : all;
   const runs = {
     ...before.result.runs,
     tried: tried + added.tried,

@@ -5,7 +5,7 @@ import { isRemark } from '../../course/rules-of.ts';
 import { filesOf, type Scenario, type Storm, type Sweep, type Test } from '../../course/suite.ts';
 import { isStep, showsHarmOf } from '../kinds/test-failure.ts';
 import type { PartResult } from '../report.ts';
-import type { HarmSearch } from '../runs/search-harm.ts';
+import type { HarmSearch, SweptCase } from '../runs/search-harm.ts';
 import type { Occurrence, Occurrences } from './importance.ts';
 import { indexOfPart, type JudgedTest } from './score.ts';
 
@@ -31,7 +31,7 @@ export const hostOf = (part: string, manifest: Manifest) =>
     .slice(indexOfPart(manifest, part))
     .find(({ id, bonus, harmSearch }) => harmSearch !== undefined && (id === part || !bonus));
 
-/** The host's storms and scenarios among `tests` that run the part's files. Undefined if there are none. */
+/** The host's storms, sweeps and scenarios among `tests` that run the part's files. Undefined if there are none. */
 export function harmSearchOf(
   part: string,
   manifest: Manifest,
@@ -43,7 +43,7 @@ export function harmSearchOf(
   const files = tests.flatMap((test) => (test.part === part ? filesOf(test) : []));
   const steps = stepsOf(part, tests).filter(counts);
   const watched = tests
-    .filter((test) => test.kind === 'storm' || test.kind === 'scenario')
+    .filter((test) => test.kind === 'storm' || test.kind === 'sweep' || test.kind === 'scenario')
     .filter((test) => test.part === host.id && filesOf(test).some((file) => files.includes(file)))
     .map((test) => {
       const own = test.properties.filter((it) => counts(it) && (it.isGuarantee || host.id === part));
@@ -51,6 +51,15 @@ export function harmSearchOf(
     })
     .filter(({ properties }) => properties.some(({ isGuarantee }) => isGuarantee));
   return watched.length === 0 ? undefined : { tests: watched, faults: host.harmSearch.faults };
+}
+
+/** The cases of the part's sweeps in which a step is violated. */
+export function casesWithSteps(part: string, judged: readonly JudgedTest[]): SweptCase[] {
+  const sweeps = judged.filter(({ result }) => result.kind === 'sweep' && result.part === part);
+  return sweeps.flatMap(({ result, failures }) => {
+    const seeds = failures.filter(isStep).flatMap(({ run }) => run?.seed ?? []);
+    return [...new Set(seeds)].map((seed) => ({ test: result.id, seed }));
+  });
 }
 
 /** The rules other than guarantees that the part's storms judge, each as the first of them does. */

@@ -13,7 +13,7 @@ import { retriesOneSeed, shareOf } from '../kinds/quick.ts';
 import type { Counterexample } from '../report.ts';
 import { type Origin, withTranscriptFields } from '../runs/counterexample.ts';
 import type { RunCache } from '../runs/run-cache.ts';
-import { type HarmSearch, harmBudgets, searchHarm } from '../runs/search-harm.ts';
+import { type HarmSearch, harmBudgets, type SweptCase, searchHarm } from '../runs/search-harm.ts';
 import { leftOut, type RuleVerdict, rejected, skipped, stopped } from '../verdict.ts';
 import type { Runner } from '../workers/guest-runner.ts';
 import { onAllRuns } from './cut-short.ts';
@@ -134,8 +134,7 @@ export function judgeBatch(
 export function judgeHarm(
   job: LabJob,
   suite: Suite,
-  part: string,
-  isBrief: boolean,
+  { part, isBrief, cases }: { readonly part: string; readonly isBrief: boolean; readonly cases: readonly SweptCase[] },
   session: GradingSession,
 ): JudgedTest | undefined {
   const batch = harmBatch(part, isBrief);
@@ -156,7 +155,7 @@ export function judgeHarm(
   const runner = session.runner();
   try {
     const eventsMax = isBrief ? harmBudgets.brief : harmBudgets.usual;
-    const { found, runs } = searchHarm({ ...search, bounds: testJob.bounds, eventsMax, onRun }, runner);
+    const { found, runs } = searchHarm({ ...search, cases, bounds: testJob.bounds, eventsMax, onRun }, runner);
     runner.engineNotes(); // an exception in a walk is not reported
     const test = found?.test ?? first;
     return { ...harmFoundIn({ test, visibility: visibilityOf(test, suite) }, runs, found?.failure), batch };

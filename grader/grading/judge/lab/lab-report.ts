@@ -6,6 +6,7 @@ import { allTests, filesOf, type Suite, type Test, testsAndChecks } from '../../
 import type { EngineNote } from '../api.ts';
 import { unjudged } from '../kinds/judge-test.ts';
 import type { GradeReport, PartResult } from '../report.ts';
+import type { SweptCase } from '../runs/search-harm.ts';
 import { describeUnshrunk, failsWithOrdinaryValues, shrinkFailure } from '../runs/shrink-counterexample.ts';
 import { notRunAfter, type RuleVerdict, skipped } from '../verdict.ts';
 import { withExtraRuns } from './extra-runs.ts';
@@ -59,8 +60,8 @@ export function reportOf(job: LabJob, suite: Suite, judged: readonly JudgedTest[
   };
   const batchOf = (test: Test, batch: Exclude<Batch, HarmBatch>) =>
     further(resultId(test.id, batch), () => judgeBatch(job, suite, test, batch, session));
-  const harmIn = (part: string, isBrief: boolean) =>
-    further(harmBatch(part, isBrief), () => judgeHarm(job, suite, part, isBrief, session));
+  const harmIn = (part: string, isBrief: boolean, cases: readonly SweptCase[]) =>
+    further(harmBatch(part, isBrief), () => judgeHarm(job, suite, { part, isBrief, cases }, session));
   const finished = withFloodsFinished(own, job, suite, batchOf);
   const { judged: searched, harmSearchRuns } = withExtraRuns(finished, job, suite, { batchOf, harmIn });
   const byId = withoutNeedlessExcuses(withWaiting(searched, job, suite));

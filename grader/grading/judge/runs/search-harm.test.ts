@@ -7,13 +7,14 @@ import type { WalkDirector } from '../../../engine/simulator/walk-director.ts';
 import { type Walk, walkChoices, walkFaults } from '../../../engine/simulator/walk-moves.ts';
 import { effectOf, eventOf, type TraceEvent } from '../../../engine/trace/events.ts';
 import { type Choice, decodeTranscript } from '../../../engine/trace/transcript.ts';
-import { boundsOf } from '../../course/make-world.ts';
-import { allTests } from '../../course/suite.ts';
+import { boundsOf, worldOf } from '../../course/make-world.ts';
+import { allTests, type Storm, testsOf } from '../../course/suite.ts';
+import { caseOf } from '../../course/sweep.ts';
 import { harmSearchOf } from '../lab/harm.ts';
 import { prepareLocally } from '../workers/grade-locally.ts';
 import { judgeRun } from './judge-run.ts';
 import { replayTranscript } from './replay.ts';
-import { type HarmSearch, searchHarm } from './search-harm.ts';
+import { type HarmSearch, type SweptCase, searchHarm } from './search-harm.ts';
 
 const lab = '05-raft-election';
 const { programOf, reportOf } = gradingOf(lab);
@@ -104,6 +105,26 @@ describe('with the solution', () => {
     const { found, runs } = searchHarm({ ...search, eventsMax: 5000 }, runner);
     expect(found).toBeUndefined();
     expect(runs).toBeGreaterThan(10);
+  });
+
+  test('of a sweep, it uses only the cases that have failed', () => {
+    const storm = search.tests.find(({ id }) => id === 'vote-storm') as Storm;
+    const { sweep } = testsOf('A', storm.protocol);
+    const built = new Set<number>();
+    const swept = sweep({
+      id: 'swept',
+      title: '',
+      properties: storm.properties,
+      dimensions: { nth: [1, 2, 3, 4, 5] },
+      world({ nth }) {
+        built.add(nth);
+        return worldOf(storm, nth);
+      },
+    });
+    const runsWith = (cases: readonly SweptCase[]) => searchHarm({ ...search, tests: [swept], cases }, runner).runs;
+    expect(runsWith([])).toBe(0);
+    expect(runsWith([{ test: swept.id, seed: 2 }])).toBe(1);
+    expect([...built]).toEqual([caseOf(swept, 2).nth]);
   });
 });
 

@@ -3,7 +3,8 @@
  * seeds of a storm seldom find one, because harm needs a second piece of bad luck right after the first. So the search
  * alternates between two kinds of runs:
  *
- * - A *scout* looks for violated steps: the beginning of a scenario or a storm, or a random walk from the first boot.
+ * - A *scout* looks for violated steps: the beginning of a scenario, a storm or a failing case of a sweep, or a random
+ *   walk from the first boot.
  * - A *fork* repeats a scout up to its violated step, or a little less, and goes on with a random walk.
  *
  * The result depends on the program alone, and the budget is a count of events.
@@ -15,14 +16,24 @@ import { type Walk, type WalkFault, walkChoices } from '../../../engine/simulato
 import { eventOf } from '../../../engine/trace/events.ts';
 import { ourPeers } from '../../course/liberties.ts';
 import { worldOf } from '../../course/make-world.ts';
-import type { Scenario, Storm } from '../../course/suite.ts';
+import type { Scenario, Storm, Sweep } from '../../course/suite.ts';
 import { isStep, ruleFailure, type TestFailure, withStepsBefore } from '../kinds/test-failure.ts';
 import type { Runner } from '../workers/guest-runner.ts';
 import { judgeRun } from './judge-run.ts';
 
+type SearchedTest = Storm | Sweep | Scenario;
+
+/** A case of a sweep. */
+export interface SweptCase {
+  readonly test: string;
+  readonly seed: number;
+}
+
 export interface HarmSearch {
   /** Their properties are the guarantees and the steps to watch, and nothing else. */
-  readonly tests: readonly (Storm | Scenario)[];
+  readonly tests: readonly SearchedTest[];
+  /** The cases in which the program has violated a step. Only `forksAnywhere` uses a sweep's other cases. */
+  readonly cases?: readonly SweptCase[];
   readonly faults: readonly WalkFault[];
   readonly bounds: Bounds;
   /** The events of all runs together. Default: the usual of `harmBudgets`. */
@@ -30,11 +41,11 @@ export interface HarmSearch {
   /** Forks every world at any point, instead of after a violated step. For trying walks on a safe program. */
   readonly forksAnywhere?: boolean;
   /** Called before each run, with the test whose world it has. */
-  readonly onRun: (done: number, test: Storm | Scenario) => void;
+  readonly onRun: (done: number, test: SearchedTest) => void;
 }
 
 export interface HarmFound {
-  readonly test: Storm | Scenario;
+  readonly test: SearchedTest;
   /** The violated guarantee. If its run is a walk, it lists all of its moves, so it can be shrunk. */
   readonly failure: TestFailure;
 }
@@ -48,7 +59,7 @@ const MESSAGES_PER_EVENT = 4;
 const MESSAGES_MAX = 5000;
 /** In one round. There are no forks until a scout has found a violated step. */
 const perRound = { storms: 20, walks: 40, forks: 200, forksPerStart: 40 } as const;
-/** How many events a scout of a scenario or a storm may have. */
+/** How many events a scout of a test's own schedule may have. */
 const SCOUT_EVENTS = 600;
 /** The lengths of random walks, in moves. */
 const LENGTHS = [60, 150, 300];
@@ -62,7 +73,7 @@ const nodeCounts = { least: 3, most: 10 } as const;
 const SEEDS = 60;
 
 interface SeededWorld {
-  readonly test: Storm | Scenario;
+  readonly test: SearchedTest;
   readonly seed: number;
   readonly nodes: number;
 }
@@ -87,7 +98,7 @@ export function searchHarm(search: HarmSearch, runner: Runner): { found: HarmFou
   let runs = 0;
   let runsMax = Number.POSITIVE_INFINITY;
   let events = 0;
-  const worlds = worldsOf(search.tests);
+  const worlds = worldsOf(search);
   const all = search.forksAnywhere
     ? anyForks(worlds, search.faults, draw)
     : attempts(worlds, starts, search.faults, draw);
@@ -131,14 +142,17 @@ const upTo = (events: number, after: number, made: readonly MadeMove[]): Walk =>
 });
 
 /** The worlds of these tests that have only the program's own nodes, and are small enough. Storms take turns. */
-function worldsOf(tests: HarmSearch['tests']): SeededWorld[] {
+function worldsOf({ tests, cases = [], forksAnywhere }: HarmSearch): SeededWorld[] {
   const worlds: SeededWorld[] = [];
+  function consider(test: SearchedTest, seed: number): void {
+    const { nodes } = worldOf(test, seed).plan;
+    const isSuitable = nodes.length >= nodeCounts.least && nodes.length <= nodeCounts.most;
+    if (isSuitable && ourPeers(nodes, test.protocol).length === 0) worlds.push({ test, seed, nodes: nodes.length });
+  }
+  const seedsOf = { storm: SEEDS, scenario: 1, sweep: forksAnywhere ? SEEDS : 0 };
   for (let seed = 1; seed <= SEEDS; seed++)
-    for (const test of tests.filter(({ kind }) => kind === 'storm' || seed === 1)) {
-      const { nodes } = worldOf(test, seed).plan;
-      const isSuitable = nodes.length >= nodeCounts.least && nodes.length <= nodeCounts.most;
-      if (isSuitable && ourPeers(nodes, test.protocol).length === 0) worlds.push({ test, seed, nodes: nodes.length });
-    }
+    for (const test of tests) if (seed <= seedsOf[test.kind]) consider(test, seed);
+  for (const test of tests) for (const it of cases) if (it.test === test.id) consider(test, it.seed);
   return worlds;
 }
 
@@ -167,7 +181,7 @@ function* attempts(worlds: readonly SeededWorld[], starts: Start[], faults: read
   const smallStorm = () => [draw.pick(storms), draw.pick(storms)].reduce((a, b) => (b.nodes < a.nodes ? b : a));
 
   for (const world of worlds)
-    if (world.test.kind === 'scenario') yield scout(world, { after: SCOUT_EVENTS, moves: noMoves });
+    if (world.test.kind !== 'storm') yield scout(world, { after: SCOUT_EVENTS, moves: noMoves });
   for (let round = 0; storms.length > 0; round++) {
     for (let i = 0; i < perRound.storms; i++) {
       const world = storms[round * perRound.storms + i];
