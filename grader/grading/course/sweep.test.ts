@@ -24,7 +24,7 @@ test('the seeds from 1 run every combination exactly once, and then start again'
     fc.property(values, values, values, (a, b, c) => {
       const swept = sweepOver({ a, b, c }, { skips: (it) => it.a !== a[0] && it.a === it.b });
       const expected = a.flatMap((x) =>
-        b.flatMap((y) => (x !== a[0] && x === y ? [] : c.map((z) => `a: ${x}; b: ${y}; c: ${z}`))),
+        b.flatMap((y) => (x !== a[0] && x === y ? [] : c.map((z) => `a = ${x}; b = ${y}; c = ${z}`))),
       );
       const wordsOf = (seed: number) => worldOf(swept, seed).plan.nodes[0]?.id;
       expect(expected.map((_, i) => wordsOf(i + 1)).sort()).toEqual(expected.sort());
@@ -49,7 +49,7 @@ test('passing a sweep establishes no rule', () => {
 
 test('a case is put into words', () => {
   expect(caseWords({ requests: [{ name: 'add s4' }, 'read'], before: [], limit: null, batch: 8 })).toBe(
-    'requests: add s4, then read; before: none; limit: none; batch: 8',
+    'requests = add s4, then read; before = none; limit = none; batch = 8',
   );
 });
 

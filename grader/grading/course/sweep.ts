@@ -43,10 +43,10 @@ function valueWords(value: SweptValue): string {
   return 'name' in value ? value.name : value.map(valueWords).join(', then ') || 'none';
 }
 
-/** "requests: add s4, then remove s2; maxEntries: 1" */
+/** "requests = add s4, then remove s2; maxEntries = 1" */
 export const caseWords = (it: SweepCase): string =>
   Object.entries(it)
-    .map(([dimension, value]) => `${dimension}: ${valueWords(value)}`)
+    .map(([dimension, value]) => `${dimension} = ${valueWords(value)}`)
     .join('; ');
 
 /** Every sequence of `from` to `to` of these items, with repetitions, the shortest first. */

@@ -381,7 +381,7 @@ export function titleWords({ id, title, kind, counterexample }: FailedTest): str
   if (counterexample.isWalk) return `the search for harm, with the nodes of ${id} and a schedule of its own`;
   const { sweepCase } = counterexample;
   const mayBePartial = kind === 'storm' || kind === 'sweep' || kind === 'scenario' || isShrunk(counterexample);
-  const thisCase = sweepCase === undefined ? '' : `. This case has ${sweepCase}`;
+  const thisCase = sweepCase === undefined ? '' : `. In this case, ${sweepCase}`;
   return `${id}: ${title}${thisCase}${mayBePartial ? ' (this run may show only part of it)' : ''}`;
 }
 

@@ -34,7 +34,7 @@ test('a failure is shrunk, names its case, and says how to run it again', async 
   const counterexample = failure!.counterexample!;
   expect(counterexample.shrunk).not.toBeNull();
   const failed = { ...result, failure: failure!.id, counterexample };
-  expect(titleWords(failed)).toMatch(/This case has condition: messages (to|from) s are lost; duration: 5000 \(this/);
+  expect(titleWords(failed)).toMatch(/In this case, condition = messages (to|from) s are lost; duration = 5000 \(/);
   expect(runWords(failed)).toMatch(/; 2 of 8 cases failed$/);
   expect(rerunCommand(report, failed, {} as never)).toContain(`--test outages --seed ${counterexample.seed}`);
   const again = await grade(WRONG, { test: 'outages', seed: counterexample.seed! });
