@@ -12,6 +12,8 @@ import { recordScenarios } from './scenarios/records.ts';
 import { recoveryScenarios } from './scenarios/recovery.ts';
 import { stableScenarios } from './scenarios/stable-storage.ts';
 import { bankStorms, diskStorm } from './storms.ts';
+import { bankSweeps } from './sweeps/bank.ts';
+import { stableSweeps } from './sweeps/stable-storage.ts';
 
 export const hiddenTests: readonly Test[] = [
   ...stableScenarios,
@@ -24,4 +26,6 @@ export const hiddenTests: readonly Test[] = [
   ...largeScenarios,
   ...modelChecks,
   ...bankStorms,
+  ...stableSweeps,
+  ...bankSweeps,
 ];
