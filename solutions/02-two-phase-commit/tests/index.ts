@@ -13,7 +13,7 @@ import { recoveryScenarios } from './scenarios/recovery.ts';
 import { stableScenarios } from './scenarios/stable-storage.ts';
 import { bankStorms, diskStorm } from './storms.ts';
 import { bankSweeps } from './sweeps/bank.ts';
-import { stableSweeps } from './sweeps/stable-storage.ts';
+import { diskSweep } from './sweeps/stable-storage.ts';
 
 export const hiddenTests: readonly Test[] = [
   ...stableScenarios,
@@ -26,6 +26,6 @@ export const hiddenTests: readonly Test[] = [
   ...largeScenarios,
   ...modelChecks,
   ...bankStorms,
-  ...stableSweeps,
+  diskSweep,
   ...bankSweeps,
 ];

@@ -6,7 +6,7 @@ import * as lab from '#lab/02-two-phase-commit';
 export const diskStorm = testsOf('A', lab.stableProtocol).storm({
   id: 'disk-storm',
   title: 'crashes inside puts and cleanups, torn, null and bad writes, soft read errors, decay and disasters',
-  seeds: 80,
+  seeds: 56,
   features: ['many pages'],
   properties: lab.stableRules,
   world: (draw, has) =>
@@ -28,7 +28,7 @@ const commitStorm = commit.storm({
   id: 'commit-storm',
   title:
     'conflicting transactions; links are cut, and messages are lost, duplicated and reordered; then the faults stop',
-  seeds: 20,
+  seeds: 14,
   features: ['readers', 'refusals'],
   properties: lab.commitRules,
   world: (draw) => lab.busy(draw, { lost: 0.25, doubled: 0.4, late: 0.4, cuts: 6 }, { transactions: 28 }),
@@ -37,7 +37,7 @@ const commitStorm = commit.storm({
 const oldMessages = commit.storm({
   id: 'old-messages',
   title: 'some messages of committed and refused transactions arrive again, out of order and much later',
-  seeds: 8,
+  seeds: 12,
   features: ['readers', 'refusals'],
   properties: lab.commitRules.map(unscored),
   world(draw) {
@@ -51,7 +51,7 @@ const oldMessages = commit.storm({
 const neverAtRest = commit.storm({
   id: 'never-at-rest',
   title: 'new transactions keep arriving; messages are lost only at the start',
-  seeds: 3,
+  seeds: 2,
   properties: lab.commitRules,
   world: lab.restless,
 });
@@ -61,7 +61,7 @@ const crashStorm = recovery.storm({
   title:
     'processes crash between any two effects, messages are lost, duplicated and reordered, and links are cut; ' +
     'then all are up',
-  seeds: 20,
+  seeds: 14,
   features: ['readers', 'refusals'],
   properties: lab.recoveryRules,
   world: (draw) => lab.busy(draw, { lost: 0.2, doubled: 0.3, late: 0.3, cuts: 4, crashes: 16 }, { transactions: 36 }),
@@ -79,7 +79,7 @@ const restarts = recovery.storm({
 const secondFaults = recovery.storm({
   id: 'second-faults',
   title: 'while participants find out what they have missed, the processes involved crash, pause or are cut off',
-  seeds: 16,
+  seeds: 12,
   properties: [...lab.crashRules, lab.ac5EverybodyDecides],
   world: lab.interrupted,
 });
@@ -87,7 +87,7 @@ const secondFaults = recovery.storm({
 const disturbedCommits = recovery.storm({
   id: 'disturbed-commits',
   title: 'each transaction meets two crashes, and some of its messages arrive again much later',
-  seeds: 12,
+  seeds: 9,
   properties: [...lab.crashRules, lab.ac5EverybodyDecides].map(unscored),
   world: (draw) => withOldMessages(draw, lab.disturbed(draw)),
 });
@@ -96,7 +96,7 @@ const disturbedCommits = recovery.storm({
 const coordinatorLost = recovery.storm({
   id: 'coordinator-lost',
   title: 'the coordinator crashes permanently in the middle of its work; all participants are up at the end',
-  seeds: 20,
+  seeds: 14,
   features: ['readers', 'refusals'],
   properties: [...lab.crashRules, lab.refusalIsRecorded, lab.cooperativeTermination],
   world: (draw) =>
@@ -117,7 +117,7 @@ const playedPeers = testsOf('B', lab.playedProtocol).storm({
 const playedCrashes = testsOf('C', lab.playedProtocol).storm({
   id: 'played-crashes',
   title: 'your coordinator or your participant crashes repeatedly, among played peers that also inquire',
-  seeds: 64,
+  seeds: 56,
   features,
   properties: [
     ...lab.crashRules,

@@ -1,17 +1,16 @@
-/** Lab 02, sweeps of parts B and C: one transaction, t1, and everything that can happen while it is open. */
+/** Lab 02, sweeps of parts B and C: a few participants, and mostly one transaction, t1. */
 import {
   conditions,
   crashOf,
-  type Disturbance,
   type Disturbed,
   disturbed,
   endsOf,
+  filters,
   type MessageFilter,
-  type NodeId,
+  numbered,
   type PlannedWorld,
   sequencesOf,
   testsOf,
-  times,
 } from '#course';
 import * as lab from '#lab/02-two-phase-commit';
 
@@ -19,6 +18,17 @@ const { add, read, brisk, delay } = lab;
 
 const commit = testsOf('B', lab.commitProtocol);
 const recovery = testsOf('C', lab.commitProtocol);
+
+const commitRules = [...lab.commitRules, lab.decidesInTime, lab.asksCoordinator, lab.acknowledgesToCoordinator];
+
+const recoveryRules = [
+  ...lab.crashRules,
+  lab.refusalIsRecorded,
+  lab.ac5EverybodyDecides,
+  lab.ac4NoFailuresCommit,
+  lab.decidesInTime,
+  lab.asksWriters,
+];
 
 /** When t1 begins, in ms. */
 const START = delay;
@@ -29,29 +39,29 @@ const begins = (at: number, tx: lab.Tx, work: lab.Work) => ({
   requests: [{ at, node: 'c', request: lab.begin(tx, work) }],
 });
 
-/** Reads and writes every account that t1 may have touched, so it finds a wrong balance or a forgotten lock. */
+/** Reads the accounts that t1 may have touched at p1 and p2, so it finds a wrong balance or a forgotten lock. */
 const audit: lab.Work = Object.fromEntries(
   ['p1', 'p2'].map((node) => [node, [read(`${node}.a`), read(`${node}.b`), add(node, 0)]]),
 );
 
-/** t1 begins, the faults end at `healAt`, and once everything must have settled, the audit has to commit. */
-function around(work: lab.Work, healAt: number, ...parts: readonly Partial<Disturbed>[]): PlannedWorld {
+/** The faults end at `healAt`. Once everything must have settled, the audit begins, and has to commit. */
+function audited(participants: number, healAt: number, ...parts: readonly Partial<Disturbed>[]): PlannedWorld {
   const settled = Math.ceil(healAt / delay) + lab.settle;
-  const { plan } = lab.calm(2, settled + lab.patience + 1, { healAt });
-  return { plan: disturbed(plan, begins(START, 't1', work), ...parts, begins(settled * delay, 'audit', audit)) };
+  const { plan } = lab.calm(participants, settled + lab.patience + 1, { healAt });
+  return { plan: disturbed(plan, ...parts, begins(settled * delay, 'audit', audit)) };
 }
 
 // ── Without faults ──────────────────────────────────────────────────────────────────────────────────────────────────
 
 const ops = [
-  { name: 'read', op: read('a') },
-  { name: 'add 0', op: add('a', 0) },
-  { name: 'add 100', op: add('a', 100) },
-  { name: 'take 100', op: add('a', -100) },
-  { name: 'read another account', op: read('b') },
+  { name: 'read', op: read('p1.a') },
+  { name: 'add 0', op: add('p1.a', 0) },
+  { name: 'add 100', op: add('p1.a', 100) },
+  { name: 'take 100', op: add('p1.a', -100) },
+  { name: 'take 101', op: add('p1.a', -101) },
 ];
 
-/** Whether no account of 100 is overdrawn at any point. All adds go to the same account. */
+/** Whether these ops, all on one account of 100, never overdraw it. */
 function isFunded(work: readonly lab.Op[]): boolean {
   let balance = 100;
   for (const op of work) {
@@ -61,6 +71,12 @@ function isFunded(work: readonly lab.Op[]): boolean {
   return true;
 }
 
+/** Delays in Δ. None is a fault, but they decide which vote comes first, and whether an abort overtakes a prepare. */
+const timings = [
+  { name: 'the prepare for p1 is fast, and all else is slow', prepare: 0.05, others: 0.9 },
+  { name: 'the prepare for p1 is slow, and all else is fast', prepare: 0.9, others: 0.1 },
+];
+
 const shortTransactions = commit.sweep({
   id: 'short-transactions',
   title: 'every transaction of up to three ops, alone and without faults; each account starts with 100',
@@ -69,32 +85,30 @@ const shortTransactions = commit.sweep({
     p1: sequencesOf(ops, 1, 3),
     p2: [
       { name: 'takes no part', ops: [] },
-      { name: 'only reads', ops: [read('c')] },
-      { name: 'writes', ops: [add('c', 1)] },
-      { name: 'cannot pay', ops: [add('c', -101)] },
+      { name: 'only reads', ops: [read('p2.a')] },
+      { name: 'writes', ops: [add('p2.a', 1)] },
+      { name: 'cannot pay', ops: [add('p2.a', -101)] },
     ],
-    'first to vote': ['p1', 'p2'],
+    timing: timings,
     Δ: endsOf(lab.promises.delay),
   },
-  skips({ p1, p2, 'first to vote': first, Δ }) {
-    const reads = p1.filter(({ op }) => op.type === 'read');
-    const isUsual = p2.ops.length === 0 && first === 'p1' && Δ === lab.promises.delay.from;
-    // The ops matter only to p1, so the longer sequences need not meet the other dimensions.
-    return new Set(reads).size < reads.length || (p1.length > 2 && !isUsual);
+  skips({ p1, p2, timing, Δ }) {
+    const readsTwice = p1.filter(({ op }) => op.type === 'read').length > 1;
+    // The order of the ops matters only to p1, so a sequence need not meet the other dimensions.
+    const isPlain = p2.ops.length === 0 && timing === timings[0] && Δ === lab.promises.delay.from;
+    return readsTwice || (p1.length > 1 && !isPlain);
   },
-  world({ p1, p2, 'first to vote': first, Δ }) {
+  world({ p1, p2, timing, Δ }) {
     const work = { p1: p1.map(({ op }) => op), ...(p2.ops.length > 0 && { p2: [...p2.ops] }) };
-    // AC4 demands a commit of whatever begins 60Δ into the run.
+    // AC4 demands a commit of whatever begins 60Δ into the run or later.
     const start = Object.values(work).every(isFunded) ? lab.settle * Δ : Δ;
-    const until = (2 * lab.settle + 1) * Δ;
-    const nodes = lab.bankOf([{ a: 100, b: 100 }, { c: 100 }], Δ);
-    const plan = disturbed(
-      { nodes, network: { delay: 0.9 * Δ }, until },
-      conditions.slow(first, 0.2 * Δ).during(0, until),
-      begins(start, 't1', work),
-      begins((lab.settle + 20) * Δ, 'audit', { p1: [read('a'), read('b')], p2: [read('c')] }),
-    );
-    return { plan };
+    const nodes = lab.bankOf([{ 'p1.a': 100 }, { 'p2.a': 100 }], Δ);
+    const network = {
+      delay: timing.others * Δ,
+      filters: [filters.delay({ to: 'p1', type: 'prepare' }, timing.prepare * Δ)],
+    };
+    const plan = { nodes, network, until: (2 * lab.settle + 1) * Δ };
+    return { plan: disturbed(plan, begins(start, 't1', work)) };
   },
 });
 
@@ -108,7 +122,7 @@ const doomed = { name: 'p1 writes and p2 cannot pay', work: { p1: writes, p2: [a
 const reader = { name: 'p1 only reads and p2 writes', work: { p1: [read('p1.a')], p2: [add('p2.a', 60)] } };
 
 /** What happens to the messages about t1 that p1 sends or receives, from one hop until the time `end`. */
-function stall(name: string, hop: number, action: (end: number) => MessageFilter['then']) {
+function stallOf(name: string, hop: number, action: (end: number) => MessageFilter['then']) {
   const until = (end: number): MessageFilter[] =>
     [{ from: 'p1' }, { to: 'p1' }].map((link) => ({
       ...link,
@@ -119,52 +133,30 @@ function stall(name: string, hop: number, action: (end: number) => MessageFilter
   return { name, hop, until };
 }
 
+const hops = ['prepare', 'vote', 'decision', 'acknowledgement'];
+
 const stalls = [
-  ...['prepare', 'vote', 'decision', 'acknowledgement'].map((message, i) =>
-    stall(`are held back, from the ${message} on`, i + 1, (until) => ({ kind: 'hold', until })),
+  ...hops.map((message, i) =>
+    stallOf(`are held back, from the ${message} on`, i + 1, (until) => ({ kind: 'hold', until })),
   ),
-  stall('arrive again later', 1, (notBefore) => ({ kind: 'duplicate', copies: 1, notBefore, spread: [0, delay] })),
+  stallOf('arrive again later', 1, (notBefore) => ({ kind: 'duplicate', copies: 1, notBefore, spread: [0, delay] })),
 ];
 
-interface Interruption {
-  readonly name: string;
-  /** `tx` is an unused id. */
-  readonly of: (tx: lab.Tx) => Disturbance;
-}
-
-const another = (does: string, work: lab.Work): Interruption => ({
+const another = (does: string, work: lab.Work) => ({
   name: `another transaction ${does}`,
-  of: (tx) => (at) => begins(at, tx, work),
+  at: (at: number) => begins(at, 't2', work),
 });
 
-const rival = another('takes from the account that t1 uses', { p1: [add('p1.a', -50)] });
-const unrelated = another('writes other accounts', { p1: [add('p1', 1)], p2: [add('p2', 1)] });
-
-const refusal: Interruption = {
-  name: 'p1 is told to refuse t1',
-  of: () => (at) => ({ requests: [{ at, node: 'p1', request: { type: 'refuse', tx: 't1' } }] }),
-};
-
-const restartOf = (node: NodeId): Interruption => ({ name: `${node} restarts`, of: () => crashOf([node], delay / 10) });
-
-/** In Δ: before any timeout, and after all of them. */
-const stallDurations = [1.5, lab.patience + 1];
-
-/** The interruptions are spread evenly over the stall, which lasts `duration` × Δ. */
-function whileStalled(
-  work: lab.Work,
-  { hop, until }: ReturnType<typeof stall>,
-  duration: number,
-  meanwhile: readonly Interruption[],
-): PlannedWorld {
-  const from = before(hop + 1);
-  const end = from + duration * delay;
-  const gap = (end - from) / (meanwhile.length + 1);
-  const interruptions = meanwhile.map(({ of }, i) => of(`t${i + 2}`)(from + (i + 1) * gap));
-  return around(work, end + 2 * delay, { filters: until(end) }, ...interruptions);
-}
-
-const commitRules = [...lab.commitRules, lab.decidesInTime, lab.asksCoordinator, lab.acknowledgesToCoordinator];
+const interruptions = [
+  { name: 'nothing', at: () => ({}) },
+  another('takes from the account that t1 uses', { p1: [add('p1.a', -50)] }),
+  another('reads the account that t1 uses', { p1: [read('p1.a')] }),
+  another('writes the account that t1 only reads', { p1: [add('p1.b', 1)] }),
+  {
+    name: 'p1 is told to refuse t1',
+    at: (at: number) => ({ requests: [{ at, node: 'p1', request: { type: 'refuse', tx: 't1' } }] }),
+  },
+];
 
 const stalledCommit = commit.sweep({
   id: 'stalled-commit',
@@ -173,52 +165,51 @@ const stalledCommit = commit.sweep({
   dimensions: {
     t1: [twoWriters, soleWriter, doomed, reader],
     'p1’s messages about t1': stalls,
-    'duration in Δ': stallDurations,
-    meanwhile: sequencesOf(
-      [
-        rival,
-        another('reads the account that t1 uses', { p1: [read('p1.a')] }),
-        another('writes the account that t1 only reads', { p1: [add('p1.b', 1)] }),
-        refusal,
-      ],
-      0,
-      1,
-    ),
+    // Before any timeout, and after all of them.
+    'duration in Δ': [1.5, lab.patience + 1],
+    meanwhile: interruptions,
   },
-  world: (it) => whileStalled(it.t1.work, it['p1’s messages about t1'], it['duration in Δ'], it.meanwhile),
-});
-
-const recoveryRules = [
-  ...lab.crashRules,
-  lab.refusalIsRecorded,
-  lab.ac5EverybodyDecides,
-  lab.ac4NoFailuresCommit,
-  lab.decidesInTime,
-  lab.asksWriters,
-];
-
-const restarts = ['c', 'p1', 'p2'].map(restartOf);
-
-const stalledRecovery = recovery.sweep({
-  id: 'stalled-recovery',
-  title: 'the messages of a transaction stall at each hop, and meanwhile nodes restart and other transactions begin',
-  properties: recoveryRules,
-  dimensions: {
-    t1: [twoWriters, doomed],
-    'p1’s messages about t1': stalls,
-    'duration in Δ': stallDurations,
-    meanwhile: sequencesOf([...restarts, rival, unrelated], 2, 2),
+  world({ t1, 'p1’s messages about t1': stall, 'duration in Δ': duration, meanwhile }) {
+    const from = before(stall.hop + 1);
+    const to = from + duration * delay;
+    const parts = [begins(START, 't1', t1.work), { filters: stall.until(to) }, meanwhile.at((from + to) / 2)];
+    return audited(2, to + 2 * delay, ...parts);
   },
-  skips: ({ meanwhile }) => !meanwhile.some((it) => restarts.includes(it)),
-  world: (it) => whileStalled(it.t1.work, it['p1’s messages about t1'], it['duration in Δ'], it.meanwhile),
 });
 
 // ── While a condition lasts ─────────────────────────────────────────────────────────────────────────────────────────
 
-const load = conditions.steadyLoad(1.8 * delay, (nth) => ({
-  node: 'c',
-  request: lab.begin(`t${nth + 2}`, { p1: [add('p1', 1)] }),
-}));
+const steadyLoad = commit.sweep({
+  id: 'steady-load',
+  title: 'the messages of one transaction are lost for a while, and overlapping transactions never stop arriving',
+  properties: commitRules,
+  dimensions: {
+    t1: [twoWriters, doomed],
+    'p1’s messages about t1': hops
+      .slice(1)
+      .map((message, i) => stallOf(`are lost, from the ${message} on`, i + 2, () => ({ kind: 'drop' }))),
+  },
+  world({ t1, 'p1’s messages about t1': loss }) {
+    const healAt = START + (lab.patience + 1) * delay;
+    const until = healAt + (lab.settle + lab.patience + 5) * delay;
+    // Each transaction overlaps the next, and its account has long been free.
+    const accounts = numbered('a', 10);
+    const load = conditions.steadyLoad(1.5 * delay, (nth) => ({
+      node: 'c',
+      request: lab.begin(`t${nth + 2}`, { p1: [add(accounts[nth % accounts.length] ?? '', 1)] }),
+    }));
+    const held = [[...accounts, 'p1.a', 'p1.b'], ['p2.a']].map((names) =>
+      Object.fromEntries(names.map((name) => [name, 100])),
+    );
+    const plan = {
+      nodes: lab.bankOf(held, delay),
+      network: { delay: brisk, filters: loss.until(healAt) },
+      healAt,
+      until,
+    };
+    return { plan: disturbed(plan, begins(START, 't1', t1.work), load.during(START + delay, until)) };
+  },
+});
 
 const lastingConditions = recovery.sweep({
   id: 'lasting-conditions',
@@ -228,19 +219,65 @@ const lastingConditions = recovery.sweep({
     condition: ['c', 'p1'].flatMap((node) => [
       conditions.slow(node, 5 * delay),
       conditions.silent(node),
-      conditions.cut({ to: node }),
       conditions.down(node),
     ]),
-    'from hop': times(3, (i) => i + 2),
-    'duration in Δ': [4, 20, 200],
-    meanwhile: [conditions.idle, load],
+    'from hop': [2, 3, 4],
+    'duration in Δ': [4, 20, 500],
+    writers: [1, lab.usual.participants.to],
   },
-  // Load for 20Δ already outlasts every timeout.
-  skips: (it) => it.meanwhile === load && it['duration in Δ'] !== 20,
-  world({ condition, 'from hop': hop, 'duration in Δ': duration, meanwhile }) {
+  // Many writers that ask each other for that long would send too many messages.
+  skips: (it) => it.writers > 1 && it['duration in Δ'] > lab.settle,
+  world({ condition, 'from hop': hop, 'duration in Δ': duration, writers }) {
+    const work = Object.fromEntries(numbered('p', writers).map((node) => [node, [add(`${node}.a`, 1)]]));
     const from = before(hop);
     const to = from + duration * delay;
-    return around(twoWriters.work, to, condition.during(from, to), meanwhile.during(from, to));
+    return audited(Math.max(2, writers), to, begins(START, 't1', work), condition.during(from, to));
+  },
+});
+
+// ── With a restart ──────────────────────────────────────────────────────────────────────────────────────────────────
+
+const handlers = ['request', ...hops].map((input, hop) => {
+  const node = hop % 2 === 0 ? 'c' : 'p1';
+  return { name: `${node} handles the ${input}`, node, hop };
+});
+
+/** The model check `every-crash` tries these points too, but cannot tell whether everybody decides in the end. */
+const crashPoints = recovery.sweep({
+  id: 'crash-points',
+  title: 'a node crashes at each point of each step of a commit, and restarts',
+  properties: recoveryRules,
+  dimensions: {
+    t1: [twoWriters, soleWriter],
+    'crash while': handlers,
+    'share of the effects before the crash': [0, 0.15, 0.3, 0.45, 0.6, 0.75, 0.9],
+  },
+  world({ t1, 'crash while': { node, hop }, 'share of the effects before the crash': u }) {
+    const healAt = START + 6 * delay;
+    const crash = { kind: 'crash', node, at: before(hop + 1), u, waitMs: delay, restartAfter: delay / 10 } as const;
+    // p2 is faster, so it is p1's message that completes each round at the coordinator.
+    const headStart = conditions.slow('p2', brisk / 5).during(0, healAt);
+    return audited(2, healAt, begins(START, 't1', t1.work), headStart, { faults: [crash] });
+  },
+});
+
+const shortHistories = recovery.sweep({
+  id: 'short-histories',
+  title: 'one or two transactions use the same account of 100, one after the other; then all nodes restart',
+  properties: recoveryRules,
+  dimensions: {
+    transactions: sequencesOf(ops, 1, 2),
+    // The first pair is out of order as strings, and the second as numbers.
+    ids: [
+      ['9', '10'],
+      ['10', '9'],
+    ],
+  },
+  world({ transactions, ids }) {
+    const beginsAt = (nth: number) => START + 6 * delay * nth;
+    const history = transactions.map(({ op }, i) => begins(beginsAt(i), ids[i] ?? '', { p1: [op] }));
+    const end = beginsAt(transactions.length);
+    return audited(2, end + delay, ...history, crashOf(['c', 'p1', 'p2'])(end));
   },
 });
 
@@ -282,4 +319,12 @@ const withoutCoordinator = recovery.sweep({
   },
 });
 
-export const bankSweeps = [shortTransactions, stalledCommit, stalledRecovery, lastingConditions, withoutCoordinator];
+export const bankSweeps = [
+  shortTransactions,
+  stalledCommit,
+  steadyLoad,
+  lastingConditions,
+  crashPoints,
+  shortHistories,
+  withoutCoordinator,
+];
