@@ -35,6 +35,7 @@ const gentleDisks = storage.storm({
   id: 'gentle-disks',
   title: 'a few writes and reads fail, pages decay, and the node occasionally crashes; some runs have no faults',
   seeds: 34,
+  features: ['the most soft read errors', 'the most bad writes'],
   properties: lab.stableRules.filter((rule) => rule !== lab.disastersAreLost),
   world: (draw, has) =>
     lab.served(draw, has, { softRead: 0.2, nullWrite: 0.1, badWrite: 0.1, torn: 0.5, crashes: 12, decays: 12 }),
@@ -62,7 +63,7 @@ const gentleCommit = commit.storm({
   title:
     'conflicting transfers; messages are lost, duplicated and reordered, and nodes pause; some runs have no faults',
   seeds: 12,
-  features: ['readers', 'refusals'],
+  features: ['an extreme Δ', 'readers', 'refusals'],
   properties: lab.commitRules,
   world: (draw) => lab.busy(draw, { lost: 0.1, doubled: 0.3, late: 0.3, pauses: 6 }, { transactions: 27 }),
 });
@@ -145,7 +146,7 @@ const gentleCrashes = recovery.storm({
   id: 'gentle-crashes',
   title: 'nodes occasionally crash inside a handler and restart; some runs have no faults',
   seeds: 12,
-  features: ['readers', 'refusals'],
+  features: ['an extreme Δ', 'readers', 'refusals'],
   properties: lab.recoveryRules,
   world: (draw) => lab.busy(draw, { lost: 0.05, doubled: 0.1, late: 0.1, crashes: 10 }, { transactions: 32 }),
 });

@@ -6,8 +6,8 @@ import * as lab from '#lab/02-two-phase-commit';
 export const diskStorm = testsOf('A', lab.stableProtocol).storm({
   id: 'disk-storm',
   title: 'crashes inside puts and cleanups, torn, null and bad writes, soft read errors, decay and disasters',
-  seeds: 56,
-  features: ['many pages'],
+  seeds: 80,
+  features: ['many pages', 'the most soft read errors', 'the most bad writes'],
   properties: lab.stableRules,
   world: (draw, has) =>
     lab.served(draw, has, {
@@ -29,7 +29,7 @@ const commitStorm = commit.storm({
   title:
     'conflicting transactions; links are cut, and messages are lost, duplicated and reordered; then the faults stop',
   seeds: 14,
-  features: ['readers', 'refusals'],
+  features: ['an extreme Δ', 'readers', 'refusals'],
   properties: lab.commitRules,
   world: (draw) => lab.busy(draw, { lost: 0.25, doubled: 0.4, late: 0.4, cuts: 6 }, { transactions: 28 }),
 });
@@ -38,7 +38,7 @@ const oldMessages = commit.storm({
   id: 'old-messages',
   title: 'some messages of committed and refused transactions arrive again, out of order and much later',
   seeds: 12,
-  features: ['readers', 'refusals'],
+  features: ['an extreme Δ', 'readers', 'refusals'],
   properties: lab.commitRules.map(unscored),
   world(draw) {
     const { plan } = lab.busy(draw, { lost: 0, doubled: 0, late: 0 }, { transactions: 28 });
@@ -62,7 +62,7 @@ const crashStorm = recovery.storm({
     'processes crash between any two effects, messages are lost, duplicated and reordered, and links are cut; ' +
     'then all are up',
   seeds: 14,
-  features: ['readers', 'refusals'],
+  features: ['an extreme Δ', 'readers', 'refusals'],
   properties: lab.recoveryRules,
   world: (draw) => lab.busy(draw, { lost: 0.2, doubled: 0.3, late: 0.3, cuts: 4, crashes: 16 }, { transactions: 36 }),
 });
@@ -71,7 +71,7 @@ const restarts = recovery.storm({
   id: 'restarts',
   title: 'some node restarts after each transaction, while earlier ones are still open',
   seeds: 10,
-  features: ['readers'],
+  features: ['an extreme Δ', 'readers'],
   properties: [...lab.recoveryRules, lab.asksWriters],
   world: lab.restarting,
 });
@@ -80,6 +80,7 @@ const secondFaults = recovery.storm({
   id: 'second-faults',
   title: 'while participants find out what they have missed, the processes involved crash, pause or are cut off',
   seeds: 12,
+  features: ['an extreme Δ'],
   properties: [...lab.crashRules, lab.ac5EverybodyDecides],
   world: lab.interrupted,
 });
@@ -88,6 +89,7 @@ const disturbedCommits = recovery.storm({
   id: 'disturbed-commits',
   title: 'each transaction meets two crashes, and some of its messages arrive again much later',
   seeds: 9,
+  features: ['an extreme Δ'],
   properties: [...lab.crashRules, lab.ac5EverybodyDecides].map(unscored),
   world: (draw) => withOldMessages(draw, lab.disturbed(draw)),
 });
@@ -96,14 +98,14 @@ const disturbedCommits = recovery.storm({
 const coordinatorLost = recovery.storm({
   id: 'coordinator-lost',
   title: 'the coordinator crashes permanently in the middle of its work; all participants are up at the end',
-  seeds: 14,
-  features: ['readers', 'refusals'],
+  seeds: 20,
+  features: ['an extreme Δ', 'readers', 'refusals', 'a coordinator that stays down'],
   properties: [...lab.crashRules, lab.refusalIsRecorded, lab.cooperativeTermination],
   world: (draw) =>
     lab.busy(draw, { lost: 0.15, doubled: 0.2, late: 0.2, crashes: 6 }, { transactions: 42, gone: true }),
 });
 
-const features = ['readers', 'refusals', 'large amounts', 'many participants'];
+const features = ['an extreme Δ', 'readers', 'refusals', 'large amounts', 'many participants'];
 
 const playedPeers = testsOf('B', lab.playedProtocol).storm({
   id: 'played-peers',
@@ -118,7 +120,7 @@ const playedCrashes = testsOf('C', lab.playedProtocol).storm({
   id: 'played-crashes',
   title: 'your coordinator or your participant crashes repeatedly, among played peers that also inquire',
   seeds: 56,
-  features,
+  features: [...features, 'a coordinator that stays down'],
   properties: [
     ...lab.crashRules,
     lab.refusalIsRecorded,

@@ -1,5 +1,5 @@
 /** The domain: what this lab promises about its worlds. Storms draw from it, and the handout shows it as a table. */
-import { type Features, typed, type WorldPlan } from '#course';
+import { endsOf, type Features, typed, type WorldPlan } from '#course';
 import type { CommitOptions, CoordinatorRequest, Op, StableOptions } from '../../messages.ts';
 import type { CommitTypes, StableTypes } from '../protocol.ts';
 
@@ -136,6 +136,14 @@ export const usual = {
 
 export const features: Features<StableTypes | CommitTypes> = {
   'many pages': { seen: ({ nodes }) => nodes.some(({ disk }) => (disk?.pairs ?? 0) > usual.pairs.to) },
+  'the most soft read errors': {
+    seen: (plan) => stableOptions(plan).some(({ softReads }) => softReads === promises.softReads.to),
+  },
+  'the most bad writes': {
+    seen: (plan) => stableOptions(plan).some(({ badWrites }) => badWrites === promises.badWrites.to),
+  },
+  'an extreme Δ': { seen: (plan) => commitOptions(plan).some(({ delay }) => endsOf(promises.delay).includes(delay)) },
+  'a coordinator that stays down': { seen: ({ up = 'all' }) => up !== 'all' && !up.includes('c') },
   readers: { seen: (plan) => works(plan).some((ops) => ops.every((op) => op.type === 'read')) },
   refusals: { seen: ({ requests = [] }) => requests.some(({ request }) => request.type === 'refuse') },
   'large amounts': { seen: (plan) => openings(plan).some(([, balance]) => balance > usual.opening.to) },

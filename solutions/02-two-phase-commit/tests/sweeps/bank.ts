@@ -11,6 +11,7 @@ import {
   type PlannedWorld,
   sequencesOf,
   testsOf,
+  times,
 } from '#course';
 import * as lab from '#lab/02-two-phase-commit';
 
@@ -283,13 +284,24 @@ const shortHistories = recovery.sweep({
 
 // ── Without the coordinator ─────────────────────────────────────────────────────────────────────────────────────────
 
-/** `misses`: the type of message from the coordinator that does not arrive in time. */
-const fellows = [
+/** A participant in t1. */
+interface Party {
+  readonly name: string;
+  /** What it adds to its account. Without an amount, it reads the account. */
+  readonly amount?: number;
+  /** The type of message that does not reach it before the repair. */
+  readonly misses?: 'prepare' | 'decision';
+}
+
+const inDoubt: Party = { name: 'misses the decision', amount: 1, misses: 'decision' };
+const onlyReads: Party = { name: 'only reads' };
+
+const parties: readonly Party[] = [
   { name: 'hears the decision', amount: 1 },
-  { name: 'misses the decision', amount: 1, misses: 'decision' },
+  inDoubt,
   { name: 'gets the prepare late', amount: 1, misses: 'prepare' },
   { name: 'cannot pay', amount: -101 },
-  { name: 'only reads' },
+  onlyReads,
 ];
 
 const withoutCoordinator = recovery.sweep({
@@ -297,24 +309,24 @@ const withoutCoordinator = recovery.sweep({
   title: 'the coordinator crashes permanently while p1 is in doubt, with the other participants in every state',
   properties: [...lab.crashRules, lab.refusalIsRecorded, lab.cooperativeTermination, lab.asksWriters],
   dimensions: {
-    p2: fellows,
-    p3: fellows,
+    p2: parties,
+    p3: parties,
+    'further readers': [0, 3],
     afterwards: [conditions.idle, conditions.down('p1'), conditions.down('p2'), conditions.silent('p2')],
   },
-  world({ p2, p3, afterwards }) {
+  skips: (it) => it['further readers'] > 0 && it.afterwards !== conditions.idle,
+  world({ p2, p3, 'further readers': readers, afterwards }) {
     const healAt = START + 20 * delay;
-    const participants = Object.entries({ p1: { amount: 1, misses: 'decision' }, p2, p3 });
+    const all = [inDoubt, p2, p3, ...times(readers, () => onlyReads)].map((it, i) => ({ ...it, node: `p${i + 1}` }));
     const work = Object.fromEntries(
-      participants.map(([node, it]) => [node, ['amount' in it ? add(node, it.amount) : read(node)]]),
+      all.map(({ node, amount }) => [node, [amount === undefined ? read(node) : add(node, amount)]]),
     );
-    const filters = participants.flatMap(([to, it]): MessageFilter[] => {
-      if (!('misses' in it)) return [];
-      return [
-        { to, type: it.misses, then: it.misses === 'prepare' ? { kind: 'hold', until: healAt } : { kind: 'drop' } },
-      ];
+    const missed = all.flatMap(({ node: to, misses: type }): MessageFilter[] => {
+      if (type === undefined) return [];
+      return [{ to, type, then: type === 'prepare' ? { kind: 'hold', until: healAt } : { kind: 'drop' } }];
     });
-    const { plan } = lab.calm(3, healAt / delay + lab.settle, { healAt, up: Object.keys(work) });
-    const parts = [begins(START, 't1', work), { filters }, crashOf(['c'])(before(4))];
+    const { plan } = lab.calm(all.length, healAt / delay + lab.settle, { healAt, up: Object.keys(work) });
+    const parts = [begins(START, 't1', work), { filters: missed }, crashOf(['c'])(before(4))];
     return { plan: disturbed(plan, ...parts, afterwards.during(before(5), healAt - delay)) };
   },
 });
