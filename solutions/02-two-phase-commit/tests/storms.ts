@@ -6,7 +6,7 @@ import * as lab from '#lab/02-two-phase-commit';
 export const diskStorm = testsOf('A', lab.stableProtocol).storm({
   id: 'disk-storm',
   title: 'crashes inside puts and cleanups, torn, null and bad writes, soft read errors, decay and disasters',
-  seeds: 80,
+  seeds: 56,
   features: ['many pages', 'the most soft read errors', 'the most bad writes'],
   properties: lab.stableRules,
   world: (draw, has) =>

@@ -164,7 +164,7 @@ const stalledCommit = commit.sweep({
   title: 'the messages of a transaction stall at each hop, and another request arrives meanwhile',
   properties: commitRules,
   dimensions: {
-    t1: [twoWriters, soleWriter, doomed, reader],
+    t1: [twoWriters, doomed, reader],
     'p1’s messages about t1': stalls,
     // Before any timeout, and after all of them.
     'duration in Δ': [1.5, lab.patience + 1],

@@ -49,7 +49,7 @@ const rest: Step = { name: 'T_D passes', of: () => () => ({}) };
 
 const steps = [
   put('a'),
-  put(''),
+  put('null'),
   get,
   cleanup,
   restart,
@@ -75,7 +75,7 @@ export const diskSweep = testsOf('A', lab.stableProtocol).sweep({
       until += step === rest ? lab.cleanupEvery : GAP;
       return step.of(`r${i + 1}`)(at);
     });
-    const nodes = [lab.storage({ pairs: 2, torn: 0.5 })];
+    const nodes = [lab.storage({ pairs: 2, torn: 0.5, nullWrite: 0.3, badWrites: 2 })];
     return { plan: disturbed({ nodes, network: { delay: 1 }, until }, ...parts) };
   },
 });
