@@ -22,6 +22,7 @@ test('a bug that a grading may well miss is not certain, and one that it hardly 
   expect(shareCertain([storm(500)], 2 / 500)).toBeLessThan(0.02);
   expect(shareCertain([storm(500)], 14 / 500)).toBeGreaterThan(0.98);
   expect(shareCertain([storm(6)], 1)).toBe(1);
+  expect(shareCertain([storm(2)], 1)).toBe(1);
   expect(shareCertain([storm(6)], 0.2)).toBeLessThan(0.02);
 });
 

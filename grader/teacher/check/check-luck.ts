@@ -1,6 +1,6 @@
 /**
- * A catch must not be luck. Each student gets other seeds, so a variant that fails one run with ours may pass with
- * theirs. These checks estimate how likely that is.
+ * A catch must not be luck. Each course key gives other seeds, so a variant that fails one run with ours may pass with
+ * a class's. These checks estimate how likely that is.
  */
 import { withOnly } from '../../grading/course/rules-of.ts';
 import type { Storm, Sweep, Test } from '../../grading/course/suite.ts';
@@ -15,6 +15,8 @@ export const MISS_MAX = 1 / 1000;
 
 /** A storm that has failed is measured over at most this many times its own runs. */
 const REPETITIONS = 4;
+/** A smaller storm is measured as if it had this many runs. With 3, even 12 failures in 12 would not be certain. */
+const RUNS_MIN = 15;
 
 /** Of the variants that once escaped a blind trial, the percentage that must be caught without any scenario. */
 const ESCAPES_CAUGHT_MIN = 80;
@@ -43,7 +45,9 @@ export function missIn<T extends Storm | Sweep>(tests: readonly T[], failsIn: (t
   const miss = () => samples.reduce((product, it) => product * missProbability(it, runsOf(it.test)), 1);
   for (let round = 1; round <= REPETITIONS; round++) {
     for (const sample of samples.filter(({ failed }) => round === 1 || failed > 0)) {
-      while (sample.tried < round * runsOf(sample.test)) {
+      const runs = runsOf(sample.test);
+      const size = round === 1 ? runs : round * Math.max(runs, RUNS_MIN);
+      while (sample.tried < size) {
         sample.tried++;
         if (!sample.fails(sample.tried)) continue;
         sample.failed++;
@@ -56,7 +60,7 @@ export function missIn<T extends Storm | Sweep>(tests: readonly T[], failsIn: (t
   return miss();
 }
 
-/** The probability that the storms and sweeps miss the variant. With `rule`, only a violation of that rule counts. */
+/** The probability that the storms and sweeps miss the variant. With `rule`, violations of others do not count. */
 export async function missOf(variant: Variant, all: readonly Test[], load: ProgramLoader, rule?: string) {
   const program = await load(sourceOf(variant));
   if (program === undefined) return 1;
