@@ -41,7 +41,7 @@ export interface Figure {
    * rules. With `breaks`, a storm or a model check gives a short run: the first one that violates the rule, shrunk.
    */
   readonly test?: string;
-  /** Shows a storm's run as its seed generates it, even if it violates a rule. */
+  /** Shows the run of a storm or a sweep as its seed generates it, even if it violates a rule. */
   readonly unshrunk?: boolean;
   readonly world?: WorldPlan | PlannedWorld;
   readonly script?: Script;

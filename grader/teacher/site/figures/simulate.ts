@@ -134,7 +134,7 @@ async function simulateLab(figure: Figure, lab: string): Promise<Simulated> {
     throw new UsageError(`${id} is a statistical test, so no single run violates a rule.`);
   const whole = () => simulateToEnd(test, seed, program.live(test), program.bounds);
   if (breaks === undefined || test.kind === 'scenario' || test.kind === 'statistical-test') return whole();
-  if (test.kind === 'storm' && figure.unshrunk) return whole();
+  if (test.kind !== 'model-check' && figure.unshrunk) return whole();
   const rule = findOrThrow(rules, breaks, `${id} has no rule`);
   const properties = rules.filter((it) => it.id === rule.id); // a rule may have several
   const judged = test.kind === 'model-check' ? guided(test, ...properties) : { ...test, properties };
