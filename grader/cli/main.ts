@@ -159,12 +159,12 @@ class CommandLine {
       .option('--verbose', 'list every rule and test; draw every field, and all of a run that passes')
       .option('--part <letter>', 'only this part', partLetter)
       .option('--test <id>', 'only this test; if it passes, show one of its runs')
-      .option('--seed <n>', 'only this seed, in every storm and statistical test', seedNumber)
+      .option('--seed <n>', 'only this seed, in every storm, sweep and statistical test', seedNumber)
       .addOption(
         new Option('--seeds <n>', 'override the number of seeds per storm').argParser(positive).conflicts('seed'),
       )
       .option('--states <n>', 'at most this many states per model check', positive)
-      .option('--runs <n>', 'at most this many runs per statistical test', positive)
+      .option('--runs <n>', 'at most this many runs per sweep or statistical test', positive)
       .addOption(
         new Option(
           '--format <format>',

@@ -295,7 +295,7 @@ export function requestSentences(report: GradeReport, namesFlags = true): string
     ...limit(seeds.only, (seed) => `seed ${seed}`),
     ...limit(seeds.perStorm, (n) => `${plural(n, 'seed')} per randomized test`),
     ...limit(seeds.perModelCheck, (n) => `up to ${plural(n, 'state')} per model check`),
-    ...limit(seeds.perStatisticalTest, (n) => `up to ${plural(n, 'run')} per statistical test`),
+    ...limit(seeds.perStatisticalTest, (n) => `up to ${plural(n, 'run')} per sweep or statistical test`),
   ];
   const quick = `This was a quick run. Your points come from a full one${namesFlags ? ' (--full)' : ''}.`;
   return [
