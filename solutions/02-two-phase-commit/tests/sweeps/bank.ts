@@ -166,7 +166,7 @@ const stalledCommit = commit.sweep({
   dimensions: {
     t1: [twoWriters, doomed, reader],
     'p1’s messages about t1': stalls,
-    // Before any timeout, and after all of them.
+    // Shorter than any timeout, and longer than all of them.
     'duration in Δ': [1.5, lab.patience + 1],
     meanwhile: interruptions,
   },

@@ -1,4 +1,4 @@
-/** Lab 02, the sweep of part A: everything that can happen to one page in two steps. */
+/** Lab 02, the sweep of part A: every pair of requests, crashes, decays and revivals on one page. */
 import { type Disturbance, disturbed, sequencesOf, testsOf } from '#course';
 import * as lab from '#lab/02-two-phase-commit';
 
