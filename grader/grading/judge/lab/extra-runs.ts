@@ -86,7 +86,7 @@ export function withExtraRuns(
     for (const part of parts.filter((it) => !searched.has(it.id) && lacksHarm(it, results))) {
       if (isUnfinished(hostOf(part.id, job.manifest)?.id, results)) continue;
       searched.add(part.id);
-      const harm = harmIn(part.id, Boolean(part.cap?.harm), casesWithSteps(part.id, results));
+      const harm = harmIn(part.id, Boolean(part.cap?.harm), casesWithSteps(results));
       harmSearchRuns += harm?.result.runs.tried ?? 0;
       if (harm !== undefined) return harm;
     }

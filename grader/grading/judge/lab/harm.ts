@@ -53,9 +53,9 @@ export function harmSearchOf(
   return watched.length === 0 ? undefined : { tests: watched, faults: host.harmSearch.faults };
 }
 
-/** The cases of the part's sweeps in which a step is violated. */
-export function casesWithSteps(part: string, judged: readonly JudgedTest[]): SweptCase[] {
-  const sweeps = judged.filter(({ result }) => result.kind === 'sweep' && result.part === part);
+/** The cases of sweeps in which a step is violated. A search uses those of its own tests. */
+export function casesWithSteps(judged: readonly JudgedTest[]): SweptCase[] {
+  const sweeps = judged.filter(({ result }) => result.kind === 'sweep');
   return sweeps.flatMap(({ result, failures }) => {
     const seeds = failures.filter(isStep).flatMap(({ run }) => run?.seed ?? []);
     return [...new Set(seeds)].map((seed) => ({ test: result.id, seed }));

@@ -168,7 +168,7 @@ const randomMovesOf = (faults: readonly WalkFault[], draw: Draw) => ({
 function* anyForks(worlds: readonly SeededWorld[], faults: readonly WalkFault[], draw: Draw) {
   while (worlds.length > 0)
     for (const world of worlds) {
-      const after = draw.integer(0, world.test.kind === 'scenario' ? EARLIER_MAX : SCOUT_EVENTS);
+      const after = draw.integer(0, world.test.kind === 'storm' ? SCOUT_EVENTS : EARLIER_MAX);
       yield { world, walk: { after, moves: noMoves, random: randomMovesOf(faults, draw) }, isScout: false };
     }
 }
