@@ -4,7 +4,7 @@ export * from './protocol.ts';
 export { idsOf, judging, rules, withClauses } from './rules/monitor.ts';
 export { statement } from './rules/statements.ts';
 export * from './worlds/generators.ts';
-export { disturbedMove } from './worlds/migration.ts';
+export { carries, disturbedMove, type Move, operatorAndClients } from './worlds/migration.ts';
 export * from './worlds/nodes.ts';
 export * from './worlds/recovery.ts';
 export * from './worlds/script-words.ts';

@@ -1,5 +1,5 @@
 /** Part D's storm: an operator moves slots between the first two shards, while clients work and masters die. */
-import type { Draw, Fault, NodeId, PlannedWorld, WorkloadRequest } from '#course';
+import type { Draw, Fault, NodeId, PlannedWorld, RequestPlan, WorkloadRequest } from '#course';
 import { crashOf, drawFaults, drawOldMessages, drawTwoDisturbances, filters, times, typed } from '#course';
 import type { CommandOf, Mark, Owner } from '../../messages.ts';
 import type { ClusterTypes } from '../protocol.ts';
@@ -35,10 +35,10 @@ function drawLayout({ pick }: Draw): Layout {
 }
 
 /** Slot 0 moves from shard 0 to shard 1. In some runs, slot 1 moves the other way. */
-const shardsOfMove = (slot: number) => ({ source: slot, target: 1 - slot });
+const moveOf = (slot: number): Move => ({ slot, source: slot, target: 1 - slot });
 
 /** Matches snapshots, and messages with an entry of this type. An entry that has a key counts only in slot 0. */
-const carries = (type: 'mark' | 'set' | 'delete', slotCount: number) =>
+export const carries = (type: 'mark' | 'set' | 'delete', slotCount: number) =>
   whereMessage(({ entries }) => {
     if (entries === undefined) return true;
     return entries.some((entry) => {
@@ -81,7 +81,7 @@ export function movingWorld(draw: Draw): PlannedWorld {
   const losses = [...lags, ...drawFaults(draw, profile, { nodes: shards.flat(), before: 1 }).filters];
 
   const up = shards.flat().filter((id) => !dead.includes(id));
-  const moves = movingSlots.map((slot) => [slot, shards[shardsOfMove(slot).target] ?? []] as const);
+  const moves = movingSlots.map((slot) => [slot, shards[moveOf(slot).target] ?? []] as const);
   return {
     plan: {
       nodes: withClocks(draw, redis.cluster(shards, { ...cluster, slots, backlog: pick([1, 20]) })),
@@ -92,7 +92,7 @@ export function movingWorld(draw: Draw): PlannedWorld {
       until: 160 * period,
       endsWhen: endsWithout(up, period, (it) => moveUnfinished(it, moves) ?? ownerMissing(it)),
     },
-    workload: operatorAndClients(draw, { period, start, shards, slots, movingSlots }),
+    workload: randomClients(draw, { period, start, shards, slots, movingSlots }),
   };
 }
 
@@ -138,8 +138,15 @@ export function disturbedMove(draw: Draw): PlannedWorld {
       until: 160 * period,
       endsWhen: endsWithout(up, period, (it) => moveUnfinished(it, [[0, ['b1', 'b2']]]) ?? ownerMissing(it)),
     },
-    workload: operatorAndClients(draw, { period, start, shards, slots, movingSlots: [0] }),
+    workload: randomClients(draw, { period, start, shards, slots, movingSlots: [0] }),
   };
+}
+
+/** `source` and `target` are indices of shards. */
+export interface Move {
+  readonly slot: number;
+  readonly source: number;
+  readonly target: number;
 }
 
 interface Setting {
@@ -147,20 +154,50 @@ interface Setting {
   /** When the operator begins, in periods. */
   readonly start: number;
   readonly shards: readonly (readonly NodeId[])[];
-  readonly slots: readonly Owner[];
-  readonly movingSlots: readonly number[];
 }
 
 type Command = CommandOf<'get' | 'set' | 'setSlot'>;
+
+interface Work extends Setting {
+  readonly moves: readonly Move[];
+  /** What the clients send first. Their ids are replaced. */
+  readonly commands: readonly RequestPlan<Command>[];
+  /** A client must give up in the end, or two nodes that disagree could send it back and forth forever. */
+  readonly givesUp: (id: number) => boolean;
+}
 
 interface State {
   /** Every command so far, by its id. */
   readonly sent: Command[];
   /** By slot: the mark that the operator is trying to set, until both are confirmed. */
-  readonly nextMark: (Mark['state'] | null)[];
+  readonly nextMark: { [slot: number]: Mark['state'] | null };
 }
 
-function operatorAndClients(draw: Draw, { period, start, shards, slots, movingSlots }: Setting) {
+function randomClients(draw: Draw, setting: Setting & { slots: readonly Owner[]; movingSlots: readonly number[] }) {
+  const { period, start, slots, movingSlots } = setting;
+
+  function command(i: number): RequestPlan<Command> {
+    const slot = draw.happens(3 / 4, 'slot', i) ? 0 : 1;
+    const key = `{${redis.keyIn(slot, slots.length)}}${draw.integer(1, slot === 0 ? 4 : 2, 'key', i)}`;
+    const set = { ...redis.set(i, key), ...(i % 7 === 6 && { value: '' }) };
+    const timeUpTo = (periods: number) => (start + draw.between(-1, periods, 'at', i)) * period;
+    // The first few writes go to the owner before the move, so that there are keys to move.
+    if (i < 8) return { at: timeUpTo(0), node: slots[slot]?.owner ?? '', request: set };
+    const node = draw.pick(['a1', 'a2', 'b1', 'b2'], 'node', i);
+    const isNearStart = i % 3 === 0;
+    return { at: timeUpTo(isNearStart ? 4 : LENGTH), node, request: i % 2 === 0 ? set : redis.get(i, key) };
+  }
+
+  return operatorAndClients({
+    ...setting,
+    moves: movingSlots.map(moveOf),
+    commands: times(110, command),
+    givesUp: (id) => draw.oneIn(10, 'gives up', id),
+  });
+}
+
+/** An operator who marks the slots, and clients who follow redirections. */
+export function operatorAndClients({ period, start, shards, moves, commands, givesUp }: Work) {
   /** Gives the command the next id. */
   function issue({ sent }: State, node: NodeId, command: Command, after = period / 100): WorkloadRequest {
     const request = { ...command, id: sent.length };
@@ -170,31 +207,18 @@ function operatorAndClients(draw: Draw, { period, start, shards, slots, movingSl
 
   /** The operator does not know which node of a shard is its master, so it asks them all. */
   const setMarks = (state: State) =>
-    movingSlots.flatMap((slot) => {
+    moves.flatMap(({ slot, source, target }) => {
       const mark = state.nextMark[slot];
       if (!mark) return [];
-      const { source, target } = shardsOfMove(slot);
       const recipients = shards[mark === 'importing' ? target : source] ?? [];
       const shard = mark === 'importing' ? source : target;
       return recipients.map((node) => issue(state, node, { type: 'setSlot', id: 0, slot, state: mark, shard }));
     });
 
-  function clientRequest(state: State, i: number): WorkloadRequest {
-    const slot = draw.happens(3 / 4, 'slot', i) ? 0 : 1;
-    const key = `{${redis.keyIn(slot, slots.length)}}${draw.integer(1, slot === 0 ? 4 : 2, 'key', i)}`;
-    const set = { ...redis.set(i, key), ...(i % 7 === 6 && { value: '' }) };
-    const timeUpTo = (periods: number) => (start + draw.between(-1, periods, 'at', i)) * period;
-    // The first few writes go to the owner before the move, so that there are keys to move.
-    if (i < 8) return issue(state, slots[slot]?.owner ?? '', set, timeUpTo(0));
-    const node = draw.pick(['a1', 'a2', 'b1', 'b2'], 'node', i);
-    const isNearStart = i % 3 === 0;
-    return issue(state, node, i % 2 === 0 ? set : redis.get(i, key), timeUpTo(isNearStart ? 4 : LENGTH));
-  }
-
   return workload<State>({
     init() {
-      const state: State = { sent: [], nextMark: ['importing', 'importing'] };
-      const requests = times(110, (i) => clientRequest(state, i));
+      const state: State = { sent: [], nextMark: Object.fromEntries(moves.map(({ slot }) => [slot, 'importing'])) };
+      const requests = commands.map(({ at, node, request }) => issue(state, node, request, at));
       return { state, requests, wake: [{ after: start * period, key: '' }] };
     },
     onTime: (state) => ({ state, requests: setMarks(state), wake: [{ after: period, key: '' }] }),
@@ -206,8 +230,7 @@ function operatorAndClients(draw: Draw, { period, start, shards, slots, movingSl
         return { state, requests: setMarks(state) };
       }
       const isRedirected = 'node' in reply && shards.flat().includes(reply.node);
-      // A client gives up in the end, or two nodes that disagree could send it back and forth forever.
-      if (command === undefined || !isRedirected || draw.oneIn(10, 'gives up', reply.id)) return { state };
+      if (command === undefined || !isRedirected || givesUp(reply.id)) return { state };
       return { state, requests: [issue(state, reply.node, { ...command, asking: reply.type === 'ask' })] };
     },
   });

@@ -62,7 +62,7 @@ export function withSentinels(
   return [...ranked, ...sentinels(count, ids)];
 }
 
-const SLOTS = 7;
+export const SLOTS = 7;
 
 /** Shards of these sizes, with seven slots. Of three shards, the first has the slots 0, 3 and 6. */
 export function clusterOf(sizes: readonly number[], options: Parameters<typeof cluster>[1] = {}): NodePlan[] {

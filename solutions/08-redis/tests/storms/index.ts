@@ -10,7 +10,7 @@ const replication = stormOf({ part: 'A', id: 'more-replication', seeds: 80 });
 const sentinels = stormOf({ part: 'B', id: 'more-sentinels', seeds: 10 });
 const clusters = stormOf({ part: 'C', id: 'more-clusters', seeds: 8 });
 const moves = stormOf({ part: 'D', id: 'more-moves', seeds: 14 });
-const oneSentinel = redis.partB.storm({
+export const oneSentinel = redis.partB.storm({
   id: 'played-sentinels',
   title: 'one sentinel among played servers and sentinels',
   seeds: 180,
@@ -18,7 +18,7 @@ const oneSentinel = redis.partB.storm({
   // A slow sentinel rarely completes a failover in these short runs, so `first-failover` earns the points for that.
   properties: judging('B', ...idsOf('B').filter((id) => id !== 'one-master' && id !== 'failover-in-time')),
 });
-const oneNode = redis.partC.storm({
+export const oneNode = redis.partC.storm({
   id: 'played-cluster',
   title: 'one master or replica among played nodes',
   seeds: 180,
