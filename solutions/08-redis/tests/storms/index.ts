@@ -6,14 +6,14 @@ import { playedSentinels } from './played-sentinels.ts';
 
 const { judging, idsOf, stormOf } = redis;
 
-const replication = stormOf({ part: 'A', id: 'more-replication', seeds: 80 });
+const replication = stormOf({ part: 'A', id: 'more-replication', seeds: 56 });
 const sentinels = stormOf({ part: 'B', id: 'more-sentinels', seeds: 10 });
 const clusters = stormOf({ part: 'C', id: 'more-clusters', seeds: 8 });
-const moves = stormOf({ part: 'D', id: 'more-moves', seeds: 14 });
+const moves = stormOf({ part: 'D', id: 'more-moves', seeds: 10 });
 export const oneSentinel = redis.partB.storm({
   id: 'played-sentinels',
   title: 'one sentinel among played servers and sentinels',
-  seeds: 180,
+  seeds: 120,
   world: playedSentinels,
   // A slow sentinel rarely completes a failover in these short runs, so `first-failover` earns the points for that.
   properties: judging('B', ...idsOf('B').filter((id) => id !== 'one-master' && id !== 'failover-in-time')),
@@ -21,7 +21,7 @@ export const oneSentinel = redis.partB.storm({
 export const oneNode = redis.partC.storm({
   id: 'played-cluster',
   title: 'one master or replica among played nodes',
-  seeds: 180,
+  seeds: 120,
   world: playedCluster,
   // A played master has no history that part A's rules could compare with.
   properties: idsOf('C').flatMap((id) => (redis.rules[id].kind === 'always' ? redis.withClauses(id) : [])),

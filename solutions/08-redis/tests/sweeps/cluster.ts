@@ -1,131 +1,266 @@
-/** Part C's sweeps, in which one cluster node is the student's, and the others are played. Times are in ms. */
+/** Part C's sweeps in which one cluster node is the student's, and the others are played. Times are in ms. */
 import { endsOf, type NodeId, sequencesOf } from '#course';
 import * as redis from '#lab/08-redis';
 import type { Claim, Message } from '../../../../labs/08-redis/messages.ts';
 import { promises } from '../../../../labs/08-redis/tests/worlds/domain.ts';
 import { oneNode } from '../storms/index.ts';
-import { type Asked, asks, playedSteps, restarts, type Step, talkingTo, timePasses } from './common.ts';
-import { FIRST_EPOCH, type Meanwhile, stalledAnswer, upsetsOf } from './stalled-answer.ts';
+import {
+  type Asked,
+  asks,
+  heartbeat,
+  inOrder,
+  nothing,
+  playedSteps,
+  restarts,
+  type Step,
+  talkingTo,
+  timePasses,
+} from './common.ts';
+import { calm, FIRST_EPOCH, type Meanwhile, stalledAnswer, upsetsOf } from './stalled-answer.ts';
 
 const { PERIOD } = redis;
 const { properties } = oneNode;
 
-const shards = redis.shardsOf([3, 1, 2]);
+const shards = redis.shardsOf([3, 2, 2]);
 
-/** The first shard has two slots, and the others have one each. */
-const SLOTS = 4;
+/** Shard a has two slots, and the others have one each. Shards b and c start with the same epoch. */
+const slots = redis.slotTable(shards, 4, (shard) => (shard === 0 ? 1 : 2));
 
-function claimBy(owner: NodeId, epoch: number): Claim {
-  const shard = shards.findIndex((nodes) => nodes.includes(owner));
-  return { owner, epoch, slots: shard === 0 ? [0, 3] : [shard] };
-}
+const shardOf = (node: NodeId) => shards.find((nodes) => nodes.includes(node)) ?? [];
 
-const heartbeat = (claim: Claim, { currentEpoch = claim.epoch, offset = 0, suspects = [] as NodeId[] } = {}) =>
-  ({ type: 'heartbeat', claim, currentEpoch, offset, suspects }) satisfies Message;
-
-const snapshotOf = (master: NodeId): Message => ({
-  type: 'fullResync',
-  asked: { replId: null, offset: 0 },
-  replId: master,
-  offset: 0,
-  data: [],
-  marks: [],
+const claimBy = (owner: NodeId, epoch: number): Claim => ({
+  owner,
+  epoch,
+  slots: slots.flatMap((row, slot) => (shardOf(owner).includes(row.owner) ? [slot] : [])),
 });
 
-/** The subject is the replica a2 or the master b1, which shares its epoch with c1. */
-function gossipSweep(subject: NodeId, id: string, role: string) {
-  const { says } = talkingTo(subject);
-  const first = { a: claimBy('a1', 1), c: claimBy('c1', 2) };
-  const nodes = redis.cluster(shards, { slots: redis.slotTable(shards, SLOTS, (shard) => (shard === 0 ? 1 : 2)) });
-  const fail = (node: NodeId) => says('c2', { type: 'fail', node });
-  const stands = (replica: NodeId, epoch: number, claim: Claim) =>
-    asks(`${replica} stands in epoch ${epoch}`, says(replica, { type: 'askFailover', epoch, claim }));
-
-  const flagged = asks('a1 and c1 are flagged', fail('a1'), fail('c1'));
-  const steps: Step[] = [
-    stands('a3', 4, first.a),
-    stands('a3', 6, first.a),
-    stands('c2', 4, first.c),
-    asks('a3 claims its shard in epoch 5', says('a3', heartbeat(claimBy('a3', 5)))),
-    asks('an update gives a1 epoch 7', says('c2', { type: 'update', claim: claimBy('a1', 7) })),
-    asks('a1 sends its first claim', says('a1', heartbeat(first.a, { currentEpoch: 2 }))),
-    asks('c1 suspects a1', says('c1', heartbeat(first.c, { suspects: ['a1'] }))),
-    asks('a3 is flagged', fail('a3')),
-    asks('the operator orders a takeover', { node: subject, request: { type: 'takeover' } }),
-    restarts(subject),
-    timePasses(5.5 * PERIOD),
-  ];
-  // Every design must believe a fail message after so long a silence.
-  const boot = [asks('a1 synchronises a2', says('a1', snapshotOf('a1'))), timePasses(4 * PERIOD)];
-
-  return redis.partC.sweep({
-    id,
-    title: `${role} gets a few claims, reports or requests for its vote, or restarts in between`,
-    properties,
-    dimensions: {
-      first: [[], [flagged], [flagged, stands('a3', 4, first.a)]],
-      then: sequencesOf(steps, 2, 2),
-    },
-    world: ({ first, then }) =>
-      playedSteps(nodes, subject, [...boot, ...first, ...then], { gap: 0.1 * PERIOD, tail: 2 * PERIOD }),
-  });
+/** What the played nodes can tell the subject. */
+function newsFor(subject: NodeId) {
+  const { says, repeats } = talkingTo(subject);
+  const replicaOf = (owner: NodeId) => shardOf(owner).find((it) => it !== owner && it !== subject) ?? owner;
+  const snapshot: Message = {
+    type: 'fullResync',
+    asked: { replId: null, offset: 0 },
+    replId: 'a1',
+    offset: 0,
+    data: [],
+    marks: [],
+  };
+  return {
+    says,
+    repeats,
+    /** A replica may stand only after this. */
+    synchronises: subject === 'a2' ? [says('a1', snapshot)] : [],
+    fail: (node: NodeId) => says('b2', { type: 'fail', node }),
+    update: (owner: NodeId, epoch: number) => says('b2', { type: 'update', claim: claimBy(owner, epoch) }),
+    /** From one of the owner's replicas, which has more data than the subject. */
+    heartbeat: (owner: NodeId, epoch: number) =>
+      says(replicaOf(owner), heartbeat(claimBy(owner, epoch), { offset: 1 })),
+    stands: (replica: NodeId, epoch: number, claim: Claim) => says(replica, { type: 'askFailover', epoch, claim }),
+    takeover: { node: subject, request: { type: 'takeover' } },
+  };
 }
 
-const { says, repeats } = talkingTo('a2');
+/** The epochs of a1 and c1 after `history`, and the `currentEpoch` then. */
+const EPOCHS = { a1: 8, c1: 7, current: 12 };
 
-const beats = (node: NodeId, claim: Claim, suspects: NodeId[] = []) =>
-  repeats(node, heartbeat(claim, { currentEpoch: Math.max(FIRST_EPOCH, claim.epoch), suspects }));
-const update = (owner: NodeId, epoch: number) => says('c1', { type: 'update', claim: claimBy(owner, epoch) });
-const fail = (node: NodeId) => says('c1', { type: 'fail', node });
+/** b1 collides with c1. Then a3 and c2 take over, and a1 and c1 take their shards back. */
+function history(subject: NodeId): Step {
+  const news = newsFor(subject);
+  const collision = news.says('c1', heartbeat(claimBy('c1', 2)));
+  const latest = heartbeat(claimBy('a1', EPOCHS.a1), { currentEpoch: EPOCHS.current });
+  const claims = [news.update('c1', EPOCHS.c1), news.says('a1', latest)];
+  return asks('history', ...inOrder([...news.synchronises, collision, ...claims]));
+}
+
+const worldOf = (subject: NodeId, steps: readonly Step[], tail: number) =>
+  playedSteps(redis.cluster(shards, { slots }), subject, steps, { gap: 0.1 * PERIOD, tail });
+
+/** A step that is told who the subject is. */
+interface News {
+  readonly name: string;
+  readonly to: (subject: NodeId) => Step;
+}
+
+const told = (name: string, what: (news: ReturnType<typeof newsFor>, subject: NodeId) => Asked[]): News => ({
+  name,
+  to: (subject) => asks(name, ...inOrder(what(newsFor(subject), subject))),
+});
+
+const flagged = (node: NodeId) => told(`${node} is flagged`, ({ fail }) => [fail(node)]);
+const restart: News = { name: 'it restarts', to: restarts };
+const takeover = told('it is ordered to take over', (news) => [news.takeover]);
+const noNews: News = { name: 'nothing', to: () => nothing };
+
+/** `u` chooses one of the handler's writes. */
+const interruptedTakeovers = [0, 0.25, 0.5, 0.75].map(
+  (u): News => ({
+    name: `it crashes after about ${100 * u} % of the writes of a takeover`,
+    to: (node) => ({
+      name: 'interrupted takeover',
+      at: (at) => ({
+        ...takeover.to(node).at(at + 1),
+        faults: [{ kind: 'crash', node, at, beforeWriteAfter: 'write', u, waitMs: 5, restartAfter: 1 }],
+      }),
+    }),
+  }),
+);
+
+/** This epoch may also be that of the subject's own election or takeover. */
+const newClaims = (['heartbeat', 'update'] as const).flatMap((type) =>
+  ['a1', 'a3', 'c1', 'c2'].map((owner) =>
+    told(`${type} with a new claim by ${owner}`, (news) => [news[type](owner, EPOCHS.current + 1)]),
+  ),
+);
+
+const oldClaims = told('every outdated, repeated or tied claim', ({ says, update }) => {
+  const older = Object.entries({ a1: 1, a3: 5, b1: 2, c1: 2, c2: 6 });
+  const tied = Object.entries({ a1: EPOCHS.a1, a3: EPOCHS.a1, c1: EPOCHS.c1, c2: EPOCHS.c1 });
+  // A heartbeat from a1 would clear its flag.
+  return [...older, ...tied].flatMap(([owner, epoch]) => [
+    update(owner, epoch),
+    says(shardOf(owner).at(-1) ?? owner, heartbeat(claimBy(owner, epoch))),
+  ]);
+});
+
+const falseAlarms = told('fail messages about itself and about c2, which is up', ({ fail, says }, subject) => {
+  const fromC2 = (suspects: NodeId[]) => says('c2', heartbeat(claimBy('c1', EPOCHS.c1), { suspects }));
+  return [fail(subject), fail('c2'), fail('c2'), fromC2([]), fail('c2'), fromC2(['a1'])];
+});
+
+const claims = redis.partC.sweep({
+  id: 'claims-in-each-role',
+  title: 'a master, a replica or a candidate hears of old or new claims, and one more thing happens',
+  properties,
+  dimensions: {
+    'it is': [
+      { name: 'the master b1', subject: 'b1', before: [] },
+      { name: 'the replica a2', subject: 'a2', before: [] },
+      { name: 'a2, which has just flagged a1', subject: 'a2', before: [flagged('a1').to('a2')] },
+      {
+        name: 'a2, which has had time to stand',
+        subject: 'a2',
+        before: [flagged('a1').to('a2'), timePasses(1.5 * PERIOD)],
+      },
+    ],
+    news: [...newClaims, oldClaims, falseAlarms],
+    then: [noNews, flagged('a1'), flagged('a3'), flagged('c1'), restart, takeover, ...interruptedTakeovers],
+  },
+  skips({ 'it is': { subject, before }, news, then }) {
+    if (news === oldClaims) return false;
+    if (interruptedTakeovers.includes(then)) return true;
+    // The storm of played nodes has enough news for a node that is in no election.
+    return subject === 'b1' || (before.length === 0 && then !== noNews && then !== takeover);
+  },
+  world: ({ 'it is': { subject, before }, news, then }) =>
+    worldOf(subject, [history(subject), ...before, news.to(subject), then.to(subject)], PERIOD),
+});
+
+const requestsForVotes = redis.partC.sweep({
+  id: 'requests-for-votes',
+  title: 'two replicas ask for votes in an old, the current and a new epoch, and only one master is flagged',
+  properties,
+  dimensions: {
+    asked: ['b1', 'a2'],
+    'their claims are': [
+      { name: 'outdated', a1: 1, c1: 2 },
+      { name: 'current', ...EPOCHS },
+      { name: 'newer than its table', a1: 9, c1: 10 },
+    ],
+    flagged: ['a1', 'c1'],
+    'in between': [noNews, restart, takeover, oldClaims],
+  },
+  world({ asked, 'their claims are': epochs, flagged: master, 'in between': between }) {
+    const { stands } = newsFor(asked);
+    const requests = (epoch: number, rivalEpoch = epoch) => [
+      stands('a3', epoch, claimBy('a1', epochs.a1)),
+      stands('c2', rivalEpoch, claimBy('c1', epochs.c1)),
+    ];
+    const { current } = EPOCHS;
+    const all = [...requests(current - 1), ...requests(current), ...requests(current + 1, current + 2)];
+    const round = [flagged(master).to(asked), asks('requests', ...inOrder(all))];
+    // The second time, the requests are duplicates, and arrive in the opposite order.
+    const again = [flagged(master).to(asked), asks('duplicates', ...inOrder(all.toReversed()))];
+    return worldOf(asked, [history(asked), ...round, between.to(asked), ...again], 0);
+  },
+});
+
+const reportBy = (node: NodeId, [owner, epoch]: [NodeId, number], suspects: NodeId[]) => {
+  const name = `${node}, whose master is ${owner}, suspects ${suspects[0] ?? 'nobody'}`;
+  return asks(name, newsFor('b1').says(node, heartbeat(claimBy(owner, epoch), { currentEpoch: 3, suspects })));
+};
+
+const failureReports = redis.partC.sweep({
+  id: 'failure-reports',
+  title: 'a master gets reports that are then withdrawn or lose their force, before it suspects that node itself',
+  properties,
+  dimensions: {
+    reports: sequencesOf(
+      [
+        reportBy('a1', ['a1', 1], ['c1']),
+        reportBy('a1', ['a1', 1], []),
+        reportBy('a1', ['a3', 3], []),
+        reportBy('a2', ['a1', 1], ['c1']),
+      ],
+      1,
+      2,
+    ),
+  },
+  world: ({ reports }) => worldOf('b1', [timePasses(1.5 * PERIOD), ...reports], 3.5 * PERIOD),
+});
+
+const { fail, repeats, says, stands, synchronises, takeover: takesOver, update } = newsFor('a2');
+
+const beats = (node: NodeId, epoch: number, suspects: NodeId[] = []) =>
+  repeats(node, heartbeat(claimBy(node, epoch), { currentEpoch: FIRST_EPOCH, suspects }));
 
 const duringElection: Meanwhile[] = [
   ...upsetsOf('a2'),
-  { name: 'a1 returns', news: () => [beats('a1', claimBy('a1', 1))] },
-  { name: 'a1 is heard once', news: () => [says('a1', heartbeat(claimBy('a1', 1), { currentEpoch: 3 })), fail('a1')] },
+  { name: 'a1 returns', news: () => [beats('a1', 1)] },
+  { name: 'a1 is heard once', news: () => [says('a1', heartbeat(claimBy('a1', 1), { currentEpoch: 2 })), fail('a1')] },
   { name: 'a3 has won an earlier election', news: () => [update('a3', FIRST_EPOCH)] },
   { name: 'a3 has won an earlier election, and fails', news: () => [update('a3', FIRST_EPOCH), fail('a3')] },
   { name: 'a3 wins a later election', news: (epoch) => [update('a3', epoch + 1)] },
+  { name: 'a3 wins a later election, and fails', news: (epoch) => [update('a3', epoch + 1), fail('a3')] },
   { name: 'a3 and then a1 take over', news: (epoch) => [update('a3', epoch + 1), update('a1', epoch + 2)] },
   { name: 'c2 replaces c1', news: (epoch) => [update('c2', epoch + 1)] },
-  {
-    name: 'a3 stands',
-    news: (epoch) => [says('a3', { type: 'askFailover', epoch: epoch + 1, claim: claimBy('a1', 1) })],
-  },
-  { name: 'the operator orders a takeover', news: () => [{ node: 'a2', request: { type: 'takeover' } }] },
+  { name: 'a3 stands', news: (epoch) => [stands('a3', epoch + 1, claimBy('a1', 1))] },
+  { name: 'the operator orders a takeover', news: () => [takesOver] },
 ];
 
+/** Every vote is duplicated. */
 function voteOf(peer: NodeId, message: Message): Asked[] {
-  const votes = message.type === 'askFailover' && (peer === 'b1' || peer === 'c1');
-  return votes ? [says(peer, { type: 'vote', epoch: message.epoch })] : [];
+  if (message.type !== 'askFailover' || (peer !== 'b1' && peer !== 'c1')) return [];
+  const vote = says(peer, { type: 'vote', epoch: message.epoch });
+  return [vote, { ...vote, after: 0.1 * PERIOD }];
 }
+
+const BRIEF = 0.3 * PERIOD;
 
 const stalledElections = redis.partC.sweep({
   id: 'stalled-elections',
   title: 'a replica waits for its last vote, and something changes meanwhile',
   properties,
   dimensions: {
-    ms: [0.3 * PERIOD, 3 * PERIOD, 11 * PERIOD],
+    ms: [BRIEF, 11 * PERIOD],
     meanwhile: duringElection,
+    'it has won before': [false, true],
     'nodeTimeout in periods': endsOf(promises.nodeTimeout),
   },
-  world: ({ ms, meanwhile, 'nodeTimeout in periods': periods }) =>
+  // Longer runs cost the most, so they are combined with less.
+  skips: ({ ms, meanwhile, 'it has won before': hasWon, 'nodeTimeout in periods': periods }) =>
+    (ms > BRIEF || hasWon || periods > promises.nodeTimeout.from) && meanwhile !== calm,
+  world: ({ ms, meanwhile, 'it has won before': hasWon, 'nodeTimeout in periods': periods }) =>
     stalledAnswer({
-      nodes: redis.cluster(shards, { slots: redis.slotTable(shards, SLOTS), nodeTimeout: periods * PERIOD }),
+      nodes: redis.cluster(shards, { slots, nodeTimeout: periods * PERIOD }),
       subject: 'a2',
-      opening: [
-        says('a1', snapshotOf('a1')),
-        beats('b1', claimBy('b1', 2), ['a1']),
-        beats('c1', claimBy('c1', 3), ['a1']),
-      ],
+      opening: [...synchronises, beats('b1', 3, ['a1']), beats('c1', 2, ['a1'])],
       answer: voteOf,
       stalls: { peer: 'b1', type: 'askFailover' },
       duration: ms,
       meanwhile,
+      undoing: hasWon ? (epoch) => [update('a3', epoch + 1), fail('a3')] : undefined,
     }),
 });
 
-export const clusterSweeps = [
-  gossipSweep('b1', 'news-for-a-master', 'a master'),
-  gossipSweep('a2', 'news-for-a-replica', 'a replica'),
-  stalledElections,
-];
+export const clusterSweeps = [claims, requestsForVotes, failureReports, stalledElections];

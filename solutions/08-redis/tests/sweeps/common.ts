@@ -2,7 +2,7 @@
 import type { Disturbed, Json, NodeId, NodePlan, WorldPlan } from '#course';
 import { crashOf, disturbed, filters, unscored } from '#course';
 import * as redis from '#lab/08-redis';
-import type { Message, ScriptedRequest } from '../../../../labs/08-redis/messages.ts';
+import type { Claim, Message, ScriptedRequest } from '../../../../labs/08-redis/messages.ts';
 
 const { PERIOD } = redis;
 
@@ -15,13 +15,19 @@ export const allRulesOf = (part: Parameters<typeof redis.idsOf>[0]) => [
 ];
 
 /** Such a world. Its faults end at `healAt`, and the nodes then have `patience` to converge. */
-export const convergingPlan = (nodes: readonly NodePlan[], healAt: number, patience: number): WorldPlan => ({
-  nodes,
-  network: { delay: DELAY },
-  healAt,
-  until: healAt + patience,
-  endsWhen: redis.endsWhenRecovered(nodes.map(({ id }) => id)),
-});
+export function convergingPlan(
+  nodes: readonly NodePlan[],
+  healAt: number,
+  patience: number,
+  {
+    up = nodes.map(({ id }) => id),
+    moves,
+  }: { up?: NodeId[]; moves?: Parameters<typeof redis.endsWhenRecovered>[1] } = {},
+): WorldPlan {
+  // One more round of periodic messages is enough here. The storms watch for longer.
+  const endsWhen = { ...redis.endsWhenRecovered(up, moves), for: 1.1 * PERIOD };
+  return { nodes, network: { delay: DELAY }, healAt, up, until: healAt + patience, endsWhen };
+}
 
 /** The specification's "in the end" for part A. */
 export const IN_THE_END_OF_A = 10 * PERIOD;
@@ -48,14 +54,31 @@ export function inTurn(steps: readonly Step[], start: number, gap: number) {
 export interface Asked {
   readonly node: NodeId;
   readonly request: Json;
+  /** Default: at once. */
+  readonly after?: number;
 }
+
+/** Simultaneous requests would be made in any order. */
+export const inOrder = (all: readonly Asked[]): Asked[] => all.map((it, i) => ({ ...it, after: i / 4 }));
 
 export const asks = (name: string, ...all: Asked[]): Step => ({
   name,
-  at: (at) => ({ requests: all.map((it) => ({ at, ...it })) }),
+  at: (at) => ({ requests: all.map(({ after = 0, ...it }) => ({ at: at + after, ...it })) }),
 });
 
 export const restarts = (node: NodeId): Step => ({ name: `${node} restarts`, at: crashOf([node], 1) });
+
+export const nothing: Step = { name: 'nothing', takes: 0, at: () => ({}) };
+
+/** The step's time gives the command an id and a key of its own. */
+export const writesTo = (node: NodeId): Step => ({
+  name: `a client writes to ${node}`,
+  takes: 5,
+  at(at) {
+    const id = Math.round(at);
+    return { requests: [{ at, node, request: redis.set(id, redis.keyOf(0, id)) }] };
+  },
+});
 
 export const timePasses = (takes: number): Step => ({ name: `${takes} ms pass`, takes, at: () => ({}) });
 
@@ -70,6 +93,9 @@ export function talkingTo(subject: NodeId) {
       to(node, { type: 'reply', on, ...(message && { message }) }),
   };
 }
+
+export const heartbeat = (claim: Claim, { currentEpoch = claim.epoch, offset = 0, suspects = [] as NodeId[] } = {}) =>
+  ({ type: 'heartbeat', claim, currentEpoch, offset, suspects }) satisfies Message;
 
 /** Every node but the subject is played. Those ignore hellos and heartbeats, so it saves time to drop them. */
 export const playedPlan = (nodes: readonly NodePlan[], subject: NodeId, until: number): WorldPlan => ({

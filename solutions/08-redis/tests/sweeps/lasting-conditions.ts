@@ -15,9 +15,6 @@ const troublesOf = (node: NodeId): Condition[] => [
   conditions.down(node),
 ];
 
-/** Below every timeout, about a timeout, and far beyond. */
-const durations = [1.2 * PERIOD, 3.5 * PERIOD, 10 * PERIOD];
-
 interface Lasting {
   readonly nodes: readonly NodePlan[];
   readonly master: NodeId;
@@ -27,59 +24,75 @@ interface Lasting {
   readonly patience: number;
 }
 
-/** A client writes and WAITs in turn, until a little after the condition has ended. */
+/** A client writes and WAITs in turn: steadily towards the end of the condition, and faster just after it. */
 function worldOf({ nodes, master, condition, start, ms, patience }: Lasting) {
-  const load = conditions.steadyLoad(0.45 * PERIOD, (nth) => ({
-    node: master,
-    request: nth % 3 === 2 ? redis.waitCommand(nth, 2, PERIOD) : redis.set(nth, redis.keyOf(0, nth)),
-  }));
+  const load = (every: number, firstId: number) =>
+    conditions.steadyLoad(every, (nth) => {
+      const id = firstId + nth;
+      return {
+        node: master,
+        request: nth % 3 === 2 ? redis.waitCommand(id, 2, PERIOD) : redis.set(id, redis.keyOf(0, id)),
+      };
+    });
   const end = start + ms;
   const healAt = end + PERIOD;
-  const plan = convergingPlan(nodes, healAt, patience);
-  return { plan: disturbed(plan, condition.during(start, end), load.during(start, healAt)) };
+  return {
+    plan: disturbed(
+      convergingPlan(nodes, healAt, patience),
+      condition.during(start, end),
+      load(0.45 * PERIOD, 0).during(Math.max(start, end - 4 * PERIOD), end),
+      load(0.1 * PERIOD, 100).during(end, healAt),
+    ),
+  };
 }
 
 const replicas = redis.partA.sweep({
-  id: 'troubled-replication',
-  title: 'a client keeps writing while a server is slow, cut off, paused or down',
+  id: 'troubled-replica',
+  title: 'a master needs both replicas, and one is slow, cut off, paused or down',
   properties: allRulesOf('A'),
-  dimensions: {
-    condition: ['a', 'b'].flatMap(troublesOf),
-    ms: durations,
-    'maxLag in periods': endsOf(promises.maxLag),
-  },
-  world: ({ 'maxLag in periods': periods, ...rest }) =>
+  dimensions: { condition: troublesOf('b'), 'maxLag in periods': endsOf(promises.maxLag) },
+  world: ({ condition, 'maxLag in periods': periods }) =>
     worldOf({
-      ...rest,
       nodes: redis.servers(['a', 'b', 'c'], { minReplicas: 2, maxLag: periods * PERIOD }),
       master: 'a',
-      start: 2.5 * PERIOD,
+      condition,
+      start: 1.5 * PERIOD,
+      // The load begins before the replica's last report expires, and ends when no design may count that any more.
+      ms: (periods + 3) * PERIOD,
       patience: IN_THE_END_OF_A,
     }),
 });
 
-const sentinels = redis.partB.sweep({
-  id: 'troubled-sentinels',
-  title: 'a client keeps writing while the master or a sentinel is slow, cut off, paused or down',
+const sentinel = redis.partB.sweep({
+  id: 'long-troubles',
+  title: "a sentinel's master is slow, cut off, paused or down for 120 periods",
   properties: allRulesOf('B'),
-  dimensions: { condition: ['a', 's1'].flatMap(troublesOf), ms: durations.slice(1) },
-  world: (it) =>
+  dimensions: { condition: troublesOf('a') },
+  world: ({ condition }) =>
     worldOf({
-      ...it,
-      nodes: [...redis.servers(['a', 'b']), ...redis.sentinels(2, ['a', 'b'], { quorum: 1 })],
+      nodes: redis.withSentinels(1, ['a', 'b']),
       master: 'a',
+      condition,
       start: 1.5 * PERIOD,
+      ms: 120 * PERIOD,
       patience: redis.IN_THE_END,
     }),
 });
 
 const cluster = redis.partC.sweep({
-  id: 'troubled-cluster',
-  title: 'a client keeps writing while a master is slow, cut off, paused or down',
+  id: 'troubled-master',
+  title: 'a master of a cluster is slow, cut off, paused or down for longer than any timeout',
   properties: allRulesOf('C'),
-  dimensions: { condition: ['a1', 'b1'].flatMap(troublesOf), ms: durations.slice(1) },
-  world: (it) =>
-    worldOf({ ...it, nodes: redis.clusterOf([2, 1, 1]), master: 'a1', start: 4 * PERIOD, patience: redis.IN_THE_END }),
+  dimensions: { condition: troublesOf('a1'), 'nodeTimeout in periods': endsOf(promises.nodeTimeout) },
+  world: ({ condition, 'nodeTimeout in periods': periods }) =>
+    worldOf({
+      nodes: redis.clusterOf([1, 1, 1], { nodeTimeout: periods * PERIOD }),
+      master: 'a1',
+      condition,
+      start: 3 * PERIOD,
+      ms: (periods + 5) * PERIOD,
+      patience: redis.IN_THE_END,
+    }),
 });
 
-export const lastingConditions = [replicas, sentinels, cluster];
+export const lastingConditions = [replicas, sentinel, cluster];

@@ -1,7 +1,9 @@
-/** Part D's sweeps: one message of a move stalls, or two moves overlap. Times are in periods. */
-import { crashOf, disturbed, type MessageFilter, type MessageMatch, type NodeId, times } from '#course';
+/** Part D's sweeps: one step of a move stalls, two moves overlap, or a move's messages cross. Times are in periods. */
+import type { MessageFilter, MessageMatch, NodeId } from '#course';
+import { crashOf, disturbed, filters, sequencesOf, times } from '#course';
 import * as redis from '#lab/08-redis';
-import { allRulesOf, convergingPlan } from './common.ts';
+import type { Claim } from '../../../../labs/08-redis/messages.ts';
+import { allRulesOf, asks, convergingPlan, heartbeat, playedSteps, talkingTo } from './common.ts';
 
 const { PERIOD, SLOTS, keyOf } = redis;
 
@@ -13,82 +15,114 @@ const moveOf = (slot: number, target: number) => {
   return { name: `slot ${slot} from ${'abc'[source]} to ${'abc'[target]}`, slot, source, target };
 };
 
+const MOVE_MESSAGES = ['restore', 'restored', 'handOver'];
+
 interface Moving {
   readonly sizes: readonly number[];
   readonly moves: readonly redis.Move[];
-  /** How many keys each slot has when the operator begins. */
-  readonly keys: number;
-  readonly stalled: MessageMatch;
-  /** How long the stall lasts, and the clients work. */
+  /** Without clients, the slots are empty. */
+  readonly hasClients: boolean;
+  readonly stalled: readonly MessageMatch[];
+  /** How long the stall lasts. */
   readonly duration: number;
   readonly dead?: NodeId | null;
 }
 
 /** Even a design that takes one step in each period is under way by then. */
-const DEATH = 3;
+const DEATH = 2.5;
 
-function worldOf({ sizes, moves, keys, stalled, duration, dead }: Moving) {
-  const shards = redis.shardsOf(sizes);
-  const start = START * PERIOD;
-  const healAt = start + duration * PERIOD;
-  const stall: MessageFilter = { ...stalled, window: [start, healAt], then: { kind: 'hold', until: healAt } };
-  const up = shards.flat().filter((id) => id !== dead);
-
-  // Clients read the first key, overwrite the last, and write a new one. They ask c1, which never dies, for the way.
-  const commands = moves.flatMap(({ slot, source }) => {
-    const owner = shards[source]?.[0] ?? '';
-    const first = times(keys, (i) => ({ at: start - 20, node: owner, request: redis.set(i, keyOf(slot, i)) }));
-    const later = times(Math.floor(duration) + 2, (i) => {
-      const id = 10 * (i + 1);
-      const requests = [redis.get(id, keyOf(slot, 0)), redis.set(id, keyOf(slot, i % 2 === 0 ? 1 : id))];
-      return requests.map((request) => ({ at: start + (i + 0.5) * PERIOD, node: 'c1', request }));
-    });
-    return [...first, ...later.flat()];
+/**
+ * Clients write two keys before the move. In each period of it, one of them reads a key, overwrites one, writes a new
+ * one, or uses `asking` for a slot that does not move. They ask c1, which never dies, for the way.
+ */
+function commandsFor(slot: number, owner: NodeId, duration: number) {
+  const first = times(2, (i) => ({ at: START - 0.2, node: owner, request: redis.set(i, keyOf(slot, i)) }));
+  const later = times(Math.ceil(duration) + 2, (i) => {
+    const id = first.length + i;
+    const inTurn = [
+      { node: 'c1', request: redis.set(id, keyOf(slot, id)) },
+      { node: 'b1', request: { ...redis.get(id, keyOf(SLOTS - 1)), asking: true } },
+      { node: 'c1', request: redis.set(id, keyOf(slot, 1)) },
+      { node: 'c1', request: redis.get(id, keyOf(slot, 0)) },
+    ];
+    return inTurn.filter((_, place) => place % 2 === i % 2).map((it) => ({ at: START + i + 0.5, ...it }));
   });
+  return [...first, ...later.flat()].map((it) => ({ ...it, at: it.at * PERIOD }));
+}
 
-  const targets = moves.map(({ slot, target }) => [slot, shards[target] ?? []] as const);
-  const plan = convergingPlan(redis.clusterOf(sizes), healAt, redis.IN_THE_END);
+function worldOf({ sizes, moves, hasClients, stalled, duration, dead }: Moving) {
+  const shards = redis.shardsOf(sizes);
+  const window = [START * PERIOD, (START + duration) * PERIOD] as const;
+  const stalls = stalled.map((it): MessageFilter => ({ ...it, window, then: { kind: 'hold', until: window[1] } }));
+  // Each step that follows the stall happens again when the move is over.
+  const duplicates = filters.duplicate({ type: MOVE_MESSAGES }, PERIOD / 2);
+  const plan = convergingPlan(redis.clusterOf(sizes), window[1] + PERIOD, redis.IN_THE_END, {
+    up: shards.flat().filter((id) => id !== dead),
+    moves: moves.map(({ slot, target }) => [slot, shards[target] ?? []]),
+  });
+  const death = dead ? crashOf([dead])((START + DEATH) * PERIOD) : {};
+  const commands = moves.flatMap(({ slot, source }) => commandsFor(slot, shards[source]?.[0] ?? '', duration));
   return {
-    plan: disturbed(
-      { ...plan, up, endsWhen: redis.endsWhenRecovered(up, targets) },
-      { filters: [stall] },
-      dead ? crashOf([dead])(start + DEATH * PERIOD) : {},
-    ),
+    plan: disturbed(plan, { filters: [...stalls, duplicates] }, death),
     workload: redis.operatorAndClients({
       period: PERIOD,
       start: START,
       shards,
       moves,
-      commands,
+      commands: hasClients ? commands : [],
       givesUp: (id) => id % 10 === 0,
     }),
   };
 }
 
-const entryFor = (replica: NodeId, type: Parameters<typeof redis.carries>[0]) => ({
+interface Stall {
+  readonly name: string;
+  readonly matches: readonly MessageMatch[];
+  /** The deaths that it is combined with. Default: that of either master. */
+  readonly deaths?: readonly (NodeId | null)[];
+  readonly sizes?: readonly number[];
+}
+
+const entryFor = (replica: NodeId, type: Parameters<typeof redis.carries>[0]): Stall => ({
   name: `the first ${type} entry for ${replica}`,
-  match: { ...redis.copiesTo(replica), where: redis.carries(type, SLOTS) },
+  matches: [{ ...redis.copiesTo(replica), where: redis.carries(type, SLOTS) }],
 });
+
+const replicationOf = (replica: NodeId): Stall => ({
+  name: `all entries for ${replica}, and its reports`,
+  matches: [redis.copiesTo(replica), { from: replica, type: ['ack', 'psync'] }],
+  deaths: [null],
+});
+
+const stalls: Stall[] = [
+  entryFor('b2', 'mark'),
+  entryFor('a2', 'mark'),
+  entryFor('b2', 'set'),
+  entryFor('a2', 'delete'),
+  ...MOVE_MESSAGES.map((type) => ({ name: type, matches: [{ type }] })),
+  // The replica that is promoted has to wait for the other one.
+  { ...entryFor('a3', 'delete'), sizes: [3, 1, 1], deaths: ['a1'] },
+  { ...entryFor('b3', 'set'), sizes: [1, 3, 1], deaths: ['b1'] },
+  replicationOf('a2'),
+  replicationOf('b2'),
+];
 
 const stalledMoves = redis.partD.sweep({
   id: 'stalled-moves',
-  title: 'one step of a move stalls, and a node may die meanwhile',
+  title: 'one step of a move stalls, and a master may be replaced meanwhile',
   properties: allRulesOf('D'),
-  dimensions: {
-    'held back': [
-      entryFor('b2', 'mark'),
-      entryFor('a2', 'mark'),
-      entryFor('b2', 'set'),
-      entryFor('a2', 'delete'),
-      ...['restore', 'restored', 'handOver'].map((type) => ({ name: type, match: { type } })),
-    ],
-    periods: [DEATH + 0.5, DEATH + 7],
-    dies: [null, 'a1', 'b1', 'a2', 'b2'],
-  },
-  // A stall that ends just after a death matters only if a failover follows.
-  skips: ({ periods, dies }) => periods < DEATH + 1 && dies !== 'a1' && dies !== 'b1',
-  world: ({ 'held back': { match }, periods, dies }) =>
-    worldOf({ sizes: [2, 2, 1], moves: [moveOf(0, 1)], keys: 2, stalled: match, duration: periods, dead: dies }),
+  dimensions: { 'held back': stalls, dies: [null, 'a1', 'b1'] },
+  skips: ({ 'held back': { deaths = ['a1', 'b1'] }, dies }) => !deaths.includes(dies),
+  world: ({ 'held back': { matches, sizes = [2, 2, 1] }, dies }) =>
+    worldOf({
+      sizes,
+      moves: [moveOf(0, 1)],
+      hasClients: true,
+      stalled: matches,
+      // It outlasts the failover, or else `maxLag`.
+      duration: dies === null ? 5 : DEATH + 6.5,
+      dead: dies,
+    }),
 });
 
 const twoMoves = redis.partD.sweep({
@@ -97,12 +131,49 @@ const twoMoves = redis.partD.sweep({
   properties: allRulesOf('D'),
   dimensions: {
     'other move': [moveOf(3, 1), moveOf(3, 2), moveOf(1, 0), moveOf(1, 2), moveOf(2, 0), moveOf(2, 1)],
-    'keys in each slot': [0, 2],
-    'nodes in a and in b': [1, 2],
+    'clients write': [false, true],
     'held back': ['restored', 'handOver'],
   },
-  world: ({ 'other move': other, 'keys in each slot': keys, 'nodes in a and in b': size, 'held back': type }) =>
-    worldOf({ sizes: [size, size, 1], moves: [moveOf(0, 1), other], keys, stalled: { type }, duration: 2 }),
+  skips: (it) => !it['clients write'] && it['held back'] === 'restored',
+  world: ({ 'other move': other, 'clients write': hasClients, 'held back': type }) =>
+    worldOf({ sizes: [1, 1, 1], moves: [moveOf(0, 1), other], hasClients, stalled: [{ type }], duration: 1.5 }),
 });
 
-export const migrationSweeps = [stalledMoves, twoMoves];
+const { says } = talkingTo('c1');
+
+const claims = (sender: NodeId, claim: Claim) =>
+  asks(`${claim.owner} claims ${claim.slots.join(', ')} in epoch ${claim.epoch}`, says(sender, heartbeat(claim)));
+
+/** c2 has replaced c1 and finished its moves: slot 3 came from shard a, and slot 2 went to shard b. */
+const afterTheMoves = asks(
+  'the moves have ended',
+  says('c2', heartbeat({ owner: 'c2', epoch: 4, slots: [3, 5] }, { currentEpoch: 5 })),
+  says('b1', heartbeat({ owner: 'b1', epoch: 5, slots: [1, 2, 4] })),
+);
+
+const lateMessages = redis.partD.sweep({
+  id: 'messages-after-moves',
+  title: 'a master that was replaced during two moves gets their old messages, and the claims of a third in any order',
+  properties: redis.judging('D'),
+  dimensions: {
+    'old message': [
+      asks('restore', says('a1', { type: 'restore', key: keyOf(3), value: 'v1' })),
+      asks('restored', says('b1', { type: 'restored', key: keyOf(2) })),
+      asks('handOver', says('a1', { type: 'handOver', slot: 3 })),
+    ],
+    // Slot 0 moves from a to b, and a1 then needs a new epoch for the slot that it has left.
+    'in each of two rounds': sequencesOf(
+      [
+        claims('a2', { owner: 'a1', epoch: 1, slots: [0, 6] }),
+        claims('b1', { owner: 'b1', epoch: 6, slots: [0, 1, 2, 4] }),
+        claims('a1', { owner: 'a1', epoch: 7, slots: [6] }),
+      ],
+      2,
+      2,
+    ),
+  },
+  world: ({ 'old message': old, 'in each of two rounds': round }) =>
+    playedSteps(redis.clusterOf([2, 1, 2]), 'c1', [afterTheMoves, old, ...round, ...round], { gap: 5, tail: 0 }),
+});
+
+export const migrationSweeps = [stalledMoves, twoMoves, lateMessages];

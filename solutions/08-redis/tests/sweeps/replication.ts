@@ -1,101 +1,175 @@
-/** Part A's sweeps: short sequences of orders, restarts and commands while a replica lags. Times are in ms. */
-import { type Condition, conditions, disturbed, type NodeId, type NodePlan, sequencesOf } from '#course';
+/** The sweeps in which replicas lag while the master changes. Times are in ms. */
+import type { FilterAction, MessageMatch, NodeId, NodePlan } from '#course';
+import { disturbed, sequencesOf, times, typed } from '#course';
 import * as redis from '#lab/08-redis';
-import { allRulesOf, asks, convergingPlan, DELAY, IN_THE_END_OF_A, inTurn, restarts, type Step } from './common.ts';
+import {
+  allRulesOf,
+  asks,
+  convergingPlan,
+  DELAY,
+  IN_THE_END_OF_A,
+  inTurn,
+  nothing,
+  restarts,
+  type Step,
+  timePasses,
+  writesTo,
+} from './common.ts';
 
-const { PERIOD } = redis;
+const { PERIOD, copiesTo } = redis;
 
-/** The replicas have synchronised by then. */
-const START = 1.5 * PERIOD;
+/** Every replica reports in this time, and gets its answer. */
+const aRound = timePasses(1.1 * PERIOD);
 
-const order = (server: NodeId, master: NodeId | null) => ({ node: 'op', request: redis.replicaOf(server, master) });
+const order = (server: NodeId, master: NodeId | null) =>
+  asks(master === null ? `${server} is promoted` : `${server} is told to follow ${master}`, {
+    node: 'op',
+    request: redis.replicaOf(server, master),
+  });
 
-/** A step's time is a whole number of ms, and so serves as the id of its command and as a key of its own. */
-const writes = (client: string, node: NodeId): Step => ({
-  name: `${client} writes`,
-  at: (at) => ({ requests: [{ at, node, request: redis.set(at, `key ${at}`, client) }] }),
+/** From this step on, the network does this to these messages, unless a later step says otherwise. */
+const fromNowOn = (match: MessageMatch, then: FilterAction): Step => ({
+  ...nothing,
+  at: (at) => ({ filters: [{ ...match, window: [at, Infinity], then }] }),
 });
 
-const waits = (client: string, node: NodeId, replicas: number, timeout: number): Step => ({
-  name: `${client} waits for up to ${timeout} ms`,
-  at: (at) => ({ requests: [{ at, node, request: redis.waitCommand(at, replicas, timeout, client) }] }),
-});
+const lost = { kind: 'drop' } as const;
+const delivered = { kind: 'deliver', delay: DELAY } as const;
+/** The healing releases them. */
+const heldBack = { kind: 'hold', until: redis.IN_THE_END } as const;
 
-/** The condition lasts until all steps are over. It spares the operator's orders. */
-function worldOf(servers: readonly NodePlan[], steps: readonly Step[], gap: number, condition: Condition) {
-  const { parts, end } = inTurn(steps, START, gap);
-  const orders = { filters: [{ from: 'op', then: { kind: 'deliver', delay: DELAY } }] } as const;
-  const plan = convergingPlan([...servers, redis.operator()], end, IN_THE_END_OF_A);
-  return { plan: disturbed(plan, orders, condition.during(START, end), ...parts) };
+/** The faults end with the last step. */
+function worldOf(nodes: readonly NodePlan[], steps: readonly Step[], patience = IN_THE_END_OF_A) {
+  const { parts, end } = inTurn(steps, 0, 0.1 * PERIOD);
+  // The first filter that matches wins.
+  return { plan: disturbed(convergingPlan(nodes, end, patience), ...parts.toReversed()) };
 }
 
-const three = ['a', 'b', 'c'];
+const threeServers = (backlog: number) => [...redis.servers(['a', 'b', 'c'], { backlog }), redis.scripted('op')];
 
-const failsOverTo = (master: NodeId) =>
-  asks(`${master} becomes the master of all`, ...three.map((id) => order(id, id === master ? null : master)));
+const playedReplicaSyncs = asks('op copies a', {
+  node: 'op',
+  request: redis.send('a', { type: 'psync', replId: null, offset: 0 }),
+});
 
-/** Whichever of the two is a master accepts its write. */
-const clientsWork = ['a', 'b'].flatMap((node) =>
-  [writes('ann', node), waits('ann', node, 2, 1.5 * PERIOD)].map((step) => ({ ...step, takes: 5 })),
-);
+/** The played replica turns to b as soon as it has its snapshot, and so before b is a master. */
+const playedReplica = typed<redis.ServerTypes>().workload<null>({
+  init: () => ({ state: null }),
+  onOutput(state, node, output) {
+    if (output.type !== 'received' || output.message.type !== 'fullResync') return { state };
+    const { replId, offset } = output.message;
+    return { state, requests: [{ node, after: 0, request: redis.send('b', { type: 'ack', replId, offset }) }] };
+  },
+});
 
-const changesOfRole = redis.partA.sweep({
-  id: 'changes-of-role',
-  title: 'two orders or restarts follow each other, with writes in between, while a replica lags',
+const WRITES = 3;
+
+const laggingReplicas = redis.partA.sweep({
+  id: 'lagging-replicas',
+  title: 'both replicas miss the last few writes, b is promoted, and c follows it a little later',
   properties: allRulesOf('A'),
   dimensions: {
-    changes: sequencesOf(
-      [failsOverTo('a'), failsOverTo('b'), asks('only b is promoted', order('b', null)), restarts('a'), restarts('b')],
-      2,
-      2,
-    ),
-    condition: [
-      conditions.idle,
-      conditions.silent('c'),
-      conditions.cut({ to: 'b' }, 'late'),
-      conditions.cut({ to: 'c' }, 'late'),
-      conditions.cut({ from: 'c' }, 'late'),
-    ],
+    'writes that b misses': [0, 1, 2],
+    'writes that c misses': [0, 1, 2],
+    'b catches up': [false, true],
+    'ms until the promotion': [1.1 * PERIOD, 30 * PERIOD],
     backlog: [1, 150],
   },
-  world({ changes, condition, backlog }) {
-    const steps = [...clientsWork, ...changes.flatMap((change) => [change, ...clientsWork])];
-    return worldOf(redis.servers(three, { backlog }), steps, 0.2 * PERIOD, condition);
+  // A long wait matters only if b could then continue c's history.
+  skips: (it) => it['ms until the promotion'] > 2 * PERIOD && (it['writes that b misses'] > 0 || it['b catches up']),
+  world(it) {
+    const missed = { b: it['writes that b misses'], c: it['writes that c misses'] };
+    const lagsBefore = (nth: number) =>
+      Object.entries(missed).flatMap(([id, count]) => (nth === WRITES - count ? fromNowOn(copiesTo(id), lost) : []));
+    const { plan } = worldOf(threeServers(it.backlog), [
+      aRound,
+      ...times(WRITES, (nth) => [...lagsBefore(nth), writesTo('a')]).flat(),
+      playedReplicaSyncs,
+      it['b catches up'] ? fromNowOn(copiesTo('b'), delivered) : nothing,
+      timePasses(it['ms until the promotion']),
+      order('b', null),
+      aRound,
+      order('c', 'b'),
+    ]);
+    return { plan, workload: playedReplica };
   },
 });
 
-const waitSteps = [waits('ann', 'a', 1, 0.5 * PERIOD), waits('ann', 'a', 1, 2 * PERIOD)];
+/** When b has got its answers and everything has changed, and when it has handled its first snapshot again. */
+const REPLAY = { first: 5.5 * PERIOD, others: 6 * PERIOD };
 
-const demotedAndPromoted: Step = {
-  name: 'a is demoted and promoted again',
-  at: (at) => ({
-    requests: [
-      { at, ...order('a', 'b') },
-      { at: at + 10, ...order('a', null) },
-    ],
-  }),
-};
-
-const writesAndWaits = redis.partA.sweep({
-  id: 'writes-and-waits',
-  title: 'three writes, WAITs or orders follow each other while the only replica is slow',
+const oldAnswers = redis.partA.sweep({
+  id: 'old-answers',
+  title: "a replica's earlier resynchronisations all arrive again after a restart or an order",
   properties: allRulesOf('A'),
   dimensions: {
-    steps: sequencesOf(
-      [
-        writes('ann', 'a'),
-        writes('bob', 'a'),
-        ...waitSteps,
-        asks('a is told to be the master', order('a', null)),
-        demotedAndPromoted,
-      ],
-      3,
-      3,
-    ),
-    condition: [conditions.slow('b', 0.2 * PERIOD), conditions.cut({ to: 'b' })],
+    first: [nothing, restarts('b')],
+    'its first snapshot arrives again': [false, true],
+    then: [nothing, order('b', 'c'), order('b', null)],
+    'at the master': [nothing, writesTo('a'), restarts('a'), order('a', 'c')],
+    // The backlog has room for one entry.
+    'writes that b misses': [
+      [1, 2, 1],
+      [2, 1, 2],
+    ],
   },
-  skips: ({ steps }) => !steps.some((step) => waitSteps.includes(step)),
-  world: ({ steps, condition }) => worldOf(redis.servers(['a', 'b']), steps, 0.3 * PERIOD, condition),
+  // Only a replica that has lost its data can use that snapshot.
+  skips: (it) => it.first === nothing && it['its first snapshot arrives again'],
+  world({ first, 'its first snapshot arrives again': isReplayed, then, 'at the master': atMaster, ...it }) {
+    const again = (notBefore: number) => ({ kind: 'duplicate', copies: 1, spread: 0, notBefore }) as const;
+    const resyncs = { to: 'b', type: ['partialResync', 'fullResync'] };
+    const misses = (count: number) => [
+      fromNowOn({ to: 'b', type: 'stream' }, lost),
+      ...times(count, () => writesTo('a')),
+      aRound,
+      fromNowOn({ to: 'b', type: 'stream' }, delivered),
+      writesTo('a'),
+    ];
+    const before = [
+      isReplayed ? fromNowOn(resyncs, again(REPLAY.first)) : nothing,
+      aRound,
+      fromNowOn(resyncs, again(REPLAY.others)),
+      ...it['writes that b misses'].flatMap(misses),
+      fromNowOn(copiesTo('b'), lost),
+      first,
+    ];
+    const untilReplay = timePasses(REPLAY.first + 0.1 * PERIOD - inTurn(before, 0, 0.1 * PERIOD).end);
+    return worldOf(threeServers(1), [...before, untilReplay, then, atMaster, timePasses(0.5 * PERIOD)]);
+  },
 });
 
-export const replicationSweeps = [changesOfRole, writesAndWaits];
+const takesOver = (node: NodeId) => asks(`${node} takes over`, { node, request: { type: 'takeover' } });
+
+const takeovers = redis.partC.sweep({
+  id: 'takeovers-in-replication',
+  title: "a shard's master changes while its stream, its resynchronisations and the reports to it are held back",
+  properties: allRulesOf('C'),
+  dimensions: {
+    changes: sequencesOf([takesOver('a1'), takesOver('a2'), takesOver('a3'), restarts('a1')], 1, 2),
+    'a new master can resynchronise the others': [true, false],
+  },
+  skips({ changes, 'a new master can resynchronise the others': canResynchronise }) {
+    // A master may ignore the command, and one way to end a restart is enough.
+    const names = changes.map(({ name }) => name);
+    return names[0] === 'a1 takes over' || (canResynchronise && names.includes('a1 restarts'));
+  },
+  world: ({ changes, 'a new master can resynchronise the others': canResynchronise }) =>
+    worldOf(
+      redis.clusterOf([3, 1, 1], { backlog: 1 }),
+      [
+        timePasses(4 * PERIOD),
+        fromNowOn({ to: 'a1', type: 'ack' }, heldBack),
+        writesTo('a1'),
+        canResynchronise ? nothing : fromNowOn(copiesTo('a1', 'a2', 'a3'), lost),
+        fromNowOn({ ...copiesTo('a2', 'a3'), from: 'a1' }, heldBack),
+        // The replicas first fall behind by a whole backlog, and then by more.
+        ...times(2, () => [writesTo('a1'), aRound]).flat(),
+        fromNowOn({ to: 'a1', type: 'psync' }, heldBack),
+        aRound,
+        ...changes,
+      ],
+      redis.IN_THE_END,
+    ),
+});
+
+export const replicationSweeps = [laggingReplicas, oldAnswers, takeovers];

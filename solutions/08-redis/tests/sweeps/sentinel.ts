@@ -1,19 +1,19 @@
 /** Part B's sweeps, in which the student's sentinel s1 is among played servers and sentinels. Times are in ms. */
-import { type NodeId, sequencesOf } from '#course';
+import type { NodeId } from '#course';
 import * as redis from '#lab/08-redis';
 import type { Message, SentinelOptions } from '../../../../labs/08-redis/messages.ts';
 import { oneSentinel } from '../storms/index.ts';
-import { type Asked, asks, playedSteps, restarts, talkingTo } from './common.ts';
-import { FIRST_EPOCH, type Meanwhile, stalledAnswer, upsetsOf } from './stalled-answer.ts';
+import { type Asked, talkingTo } from './common.ts';
+import { calm, FIRST_EPOCH, type Meanwhile, stalledAnswer, upsetsOf } from './stalled-answer.ts';
 
 const { PERIOD } = redis;
 const { properties } = oneSentinel;
 const { says, answers } = talkingTo('s1');
 
 const servers = ['a', 'b', 'c'];
-const nodesWith = (options: Partial<SentinelOptions>) => [
+const nodesWith = (count: number, options: Partial<SentinelOptions>) => [
   ...redis.servers(servers),
-  ...redis.sentinels(3, servers, options),
+  ...redis.sentinels(count, servers, options),
 ];
 
 /** b has the most data, unless a step says otherwise. */
@@ -28,120 +28,148 @@ const follows = (server: NodeId, master: NodeId | null, offset?: number) =>
 const fallsSilent = (server: NodeId) => answers(server, 'ping');
 
 const hello = (master: NodeId, configEpoch: number, currentEpoch = configEpoch) =>
-  says('s3', { type: 'hello', master, configEpoch, currentEpoch });
+  says('s2', { type: 'hello', master, configEpoch, currentEpoch });
 
-const announces = (master: NodeId, configEpoch: number, currentEpoch = configEpoch) =>
-  asks(
-    `a hello names ${master} (configEpoch ${configEpoch}, currentEpoch ${currentEpoch})`,
-    hello(master, configEpoch, currentEpoch),
-  );
+const stands = (peer: NodeId, epoch: number, master = 'a') => says(peer, { type: 'askVote', epoch, master });
+const opinion = (peer: NodeId, isDown: boolean, master = 'a') => says(peer, { type: 'downReply', master, isDown });
 
-const stands = (peer: NodeId, epoch: number, master: NodeId) =>
-  asks(`${peer} asks to replace ${master} in epoch ${epoch}`, says(peer, { type: 'askVote', epoch, master }));
+/** Earlier failovers have chosen b, c, and a again. Now a is silent. */
+const CONFIG_EPOCH = 3;
+const opening = [hello('a', CONFIG_EPOCH, FIRST_EPOCH), follows('b', 'a'), follows('c', 'a')];
 
-const votesAndHellos = redis.partB.sweep({
-  id: 'votes-and-hellos',
-  title: 'a sentinel gets three requests for its vote or hellos, or restarts in between',
-  properties,
-  dimensions: {
-    steps: sequencesOf(
-      [
-        stands('s2', 1, 'a'),
-        stands('s3', 1, 'a'),
-        stands('s3', 2, 'b'),
-        announces('a', 0, 2),
-        announces('b', 1),
-        announces('a', 2),
-        restarts('s1'),
-      ],
-      3,
-      3,
-    ),
-  },
-  world: ({ steps }) => playedSteps(nodesWith({}), 's1', steps, { gap: 0.1 * PERIOD, tail: PERIOD }),
-});
+/** The replicas obey, and the `helpers` agree and vote, one after another. Every vote is duplicated. */
+const answering =
+  (helpers: readonly NodeId[]) =>
+  (peer: NodeId, message: Message): Asked[] => {
+    if (message.type === 'replicaOf') return peer === 'a' ? [] : [follows(peer, message.master)];
+    if (!helpers.includes(peer)) return [];
+    if (message.type === 'isDown' && message.master === 'a') return [opinion(peer, true)];
+    if (message.type !== 'askVote') return [];
+    const vote = says(peer, { type: 'vote', epoch: message.epoch });
+    return [0, 0.5].map((periods) => ({ ...vote, after: (periods + 0.2 * helpers.indexOf(peer)) * PERIOD }));
+  };
 
-const disagreeingServer = redis.partB.sweep({
-  id: 'disagreeing-server',
-  title: 'a second server calls itself a master, and two more things change while the sentinel waits to correct it',
-  properties,
-  dimensions: {
-    changes: sequencesOf(
-      [
-        asks('b follows a', follows('b', 'a')),
-        asks('b follows c', follows('b', 'c')),
-        asks('b is a master', follows('b', null)),
-        asks('a falls silent', fallsSilent('a')),
-        asks('c replaces a', follows('c', null), hello('c', 1)),
-        restarts('s1'),
-      ],
-      2,
-      2,
-    ),
-    'ms between changes': [1.2 * PERIOD, 3.5 * PERIOD],
-  },
-  world({ changes, 'ms between changes': gap }) {
-    const opening = asks('b is a master too', follows('a', null), follows('b', null), follows('c', 'a'));
-    return playedSteps(nodesWith({}), 's1', [opening, ...changes], { gap, tail: 3 * PERIOD });
-  },
-});
+const stages = [
+  { name: "s2's opinion", peer: 's2', type: 'isDown' },
+  { name: "s2's vote", peer: 's2', type: 'askVote' },
+  { name: 'b to become a master', peer: 'b', type: 'replicaOf' },
+] as const;
 
-/** All three options are at the same end of their ranges. A quorum of 1 would not wait for an opinion. */
+const BRIEF = 0.3 * PERIOD;
+
+/** Only as many sentinels answer as the quorum needs, so s1 cannot do without s2. */
 const limits = [
   { name: 'the shortest timeouts, and a quorum of 2', quorum: 2, downAfter: 2 * PERIOD, failoverTimeout: 5 * PERIOD },
   { name: 'the longest timeouts, and a quorum of 3', quorum: 3, downAfter: 5 * PERIOD, failoverTimeout: 8 * PERIOD },
-];
+] as const;
 
-const duringFailover: Meanwhile[] = [
-  ...upsetsOf('s1'),
+const ofServers: Meanwhile[] = [
   { name: 'a returns', news: () => [follows('a', null)] },
   { name: 'a answers once', news: () => [says('a', pong('a', null))] },
   { name: 'b falls silent', news: () => [fallsSilent('b')] },
   { name: 'c overtakes b', news: () => [follows('c', 'a', 3)] },
   { name: 'c becomes a master', news: () => [follows('c', null)] },
-  { name: 's3 stands', news: (epoch) => [says('s3', { type: 'askVote', epoch: epoch + 1, master: 'a' })] },
-  { name: 'a hello has a later currentEpoch', news: (epoch) => [hello('a', 0, epoch + 2)] },
+];
+
+/** s3 cannot do this if it votes for s1, as it does for a quorum of 3. */
+const rivalries: Meanwhile[] = [
+  { name: 's3 stands in the same epoch', news: (epoch) => [stands('s3', epoch)] },
+  { name: 's1 restarts, and s3 stands in the same epoch', fault: 'crash', news: (epoch) => [stands('s3', epoch)] },
+];
+
+const laterEpoch: Meanwhile = {
+  name: 'a hello has a later currentEpoch',
+  news: (epoch) => [hello('a', CONFIG_EPOCH, epoch + 2)],
+};
+
+const ofSentinels: Meanwhile[] = [
+  { name: 's3 stands in a later epoch', news: (epoch) => [stands('s3', epoch + 1)] },
+  { name: 's3 hears from a again', news: () => [opinion('s3', true), opinion('s3', false)] },
+  laterEpoch,
   { name: 'an earlier failover has chosen c', news: () => [hello('c', FIRST_EPOCH)] },
   { name: 'an earlier failover has chosen a', news: () => [hello('a', FIRST_EPOCH)] },
   { name: 'a later failover chooses c', news: (epoch) => [hello('c', epoch + 1)] },
+  { name: 'a later failover chooses a', news: (epoch) => [hello('a', epoch + 1)] },
   { name: 'later failovers choose c, and a again', news: (epoch) => [hello('c', epoch + 1), hello('a', epoch + 2)] },
 ];
-
-/** The servers obey. Only as many sentinels answer as the quorum needs, so s1 cannot do without s2. */
-function answerOf(peer: NodeId, message: Message, quorum: number): Asked[] {
-  if (message.type === 'replicaOf') return peer === 'a' ? [] : [follows(peer, message.master)];
-  if (peer === 's3' && quorum < 3) return [];
-  if (message.type === 'askVote') return [says(peer, { type: 'vote', epoch: message.epoch })];
-  if (message.type !== 'isDown' || message.master !== 'a') return [];
-  return [says(peer, { type: 'downReply', master: 'a', isDown: true })];
-}
 
 const stalledFailovers = redis.partB.sweep({
   id: 'stalled-failovers',
   title: 'a sentinel waits for one answer during its failover, and something changes meanwhile',
   properties,
   dimensions: {
-    'it waits for': [
-      { name: "s2's opinion", peer: 's2', type: 'isDown' },
-      { name: "s2's vote", peer: 's2', type: 'askVote' },
-      { name: 'b to become a master', peer: 'b', type: 'replicaOf' },
-    ] as const,
-    ms: [0.3 * PERIOD, 3.5 * PERIOD, 12 * PERIOD],
-    meanwhile: duringFailover,
+    'it waits for': stages,
+    ms: [BRIEF, 3.5 * PERIOD, 12 * PERIOD],
+    meanwhile: [...upsetsOf('s1'), ...ofServers, ...rivalries, ...ofSentinels],
     options: limits,
   },
-  // The longer timeouts would add little to the longest wait, and it costs the most.
-  skips: ({ ms, options }) => ms > 3.5 * PERIOD && options.quorum === 3,
+  skips({ ms, meanwhile, options }) {
+    // Long waits cost the most, so they are combined with less.
+    if (options.quorum === 3) return ms > BRIEF || !ofSentinels.includes(meanwhile);
+    return ms > 3.5 * PERIOD && meanwhile.news !== undefined;
+  },
   world: ({ 'it waits for': stalls, ms, meanwhile, options: { name: _, ...options } }) =>
     stalledAnswer({
-      nodes: nodesWith(options),
+      nodes: nodesWith(3, options),
       subject: 's1',
-      opening: [hello('a', 0, FIRST_EPOCH), follows('b', 'a'), follows('c', 'a')],
-      answer: (peer, message) => answerOf(peer, message, options.quorum),
+      opening,
+      answer: answering(['s2', 's3'].slice(0, options.quorum - 1)),
       stalls,
       duration: ms,
       meanwhile,
     }),
 });
 
-export const sentinelSweeps = [votesAndHellos, disagreeingServer, stalledFailovers];
+/** Some were sent under the earlier configurations. The rest are from s3, which still takes c for the master. */
+const outdated = (epoch: number): Asked[] => [
+  says('a', pong('a', 'c')),
+  says('c', pong('c', 'b')),
+  says('b', pong('b', 'c')),
+  hello('a', 0),
+  hello('c', CONFIG_EPOCH - 1),
+  stands('s2', 1),
+  says('s3', { type: 'isDown', master: 'c' }),
+  opinion('s3', true, 'c'),
+  opinion('s3', false, 'c'),
+  ...[CONFIG_EPOCH + 1, epoch, epoch + 100].map((it) => stands('s3', it, 'c')),
+];
+
+const outdatedMessages = redis.partB.sweep({
+  id: 'outdated-messages',
+  title: 'messages about earlier masters reach a sentinel at each stage of its failover',
+  properties,
+  dimensions: { 'it waits for': stages, also: [calm, ...ofServers, laterEpoch] },
+  world: ({ 'it waits for': stalls, also }) =>
+    stalledAnswer({
+      nodes: nodesWith(3, {}),
+      subject: 's1',
+      opening,
+      answer: answering(['s2']),
+      stalls,
+      duration: BRIEF,
+      meanwhile: { ...also, news: (epoch) => [...outdated(epoch), ...(also.news?.(epoch) ?? [])] },
+    }),
+});
+
+const quorums = redis.partB.sweep({
+  id: 'quorums',
+  title: 'a master is silent, and so are some of the other sentinels',
+  properties,
+  dimensions: { sentinels: [2, 3, 4, 5], quorum: [1, 2, 3, 4, 5], silent: [0, 1, 2, 3] },
+  // s2 always answers. If several sentinels are missing for the quorum, the case is like that with only one missing.
+  skips: ({ sentinels, quorum, silent }) =>
+    sentinels - silent < 2 || quorum > sentinels || quorum > sentinels - silent + 1,
+  world: ({ sentinels, quorum, silent }) =>
+    stalledAnswer({
+      nodes: nodesWith(sentinels, { quorum }),
+      subject: 's1',
+      opening,
+      answer: answering(['s2', 's3', 's4', 's5'].slice(0, sentinels - silent - 1)),
+      stalls: stages[2],
+      duration: BRIEF,
+      meanwhile: calm,
+      until: 7 * PERIOD,
+    }),
+});
+
+export const sentinelSweeps = [stalledFailovers, outdatedMessages, quorums];
