@@ -2,7 +2,6 @@
 import { endsOf, type NodeId, sequencesOf } from '#course';
 import * as redis from '#lab/08-redis';
 import type { Claim, Message } from '../../../../labs/08-redis/messages.ts';
-import { promises } from '../../../../labs/08-redis/tests/worlds/domain.ts';
 import { oneNode } from '../storms/index.ts';
 import {
   type Asked,
@@ -18,7 +17,7 @@ import {
 } from './common.ts';
 import { calm, FIRST_EPOCH, type Meanwhile, stalledAnswer, upsetsOf } from './stalled-answer.ts';
 
-const { PERIOD } = redis;
+const { promises, PERIOD } = redis;
 const { properties } = oneNode;
 
 const shards = redis.shardsOf([3, 2, 2]);

@@ -5,10 +5,7 @@ import * as redis from '#lab/08-redis';
 import type { Claim } from '../../../../labs/08-redis/messages.ts';
 import { allRulesOf, asks, convergingPlan, heartbeat, playedSteps, talkingTo } from './common.ts';
 
-const { PERIOD, SLOTS, keyOf } = redis;
-
-/** When the operator begins. A cluster that has just booted may refuse writes for five periods. */
-const START = 5.5;
+const { promises, PERIOD, SLOTS, keyOf } = redis;
 
 const moveOf = (slot: number, target: number) => {
   const source = slot % 3;
@@ -26,6 +23,7 @@ interface Moving {
   /** How long the stall lasts. */
   readonly duration: number;
   readonly dead?: NodeId | null;
+  readonly nodeTimeout: number;
 }
 
 /** Even a design that takes one step in each period is under way by then. */
@@ -35,8 +33,8 @@ const DEATH = 2.5;
  * Clients write two keys before the move. In each period of it, one of them reads a key, overwrites one, writes a new
  * one, or uses `asking` for a slot that does not move. They ask c1, which never dies, for the way.
  */
-function commandsFor(slot: number, owner: NodeId, duration: number) {
-  const first = times(2, (i) => ({ at: START - 0.2, node: owner, request: redis.set(i, keyOf(slot, i)) }));
+function commandsFor(slot: number, owner: NodeId, start: number, duration: number) {
+  const first = times(2, (i) => ({ at: start - 0.2, node: owner, request: redis.set(i, keyOf(slot, i)) }));
   const later = times(Math.ceil(duration) + 2, (i) => {
     const id = first.length + i;
     const inTurn = [
@@ -45,28 +43,31 @@ function commandsFor(slot: number, owner: NodeId, duration: number) {
       { node: 'c1', request: redis.set(id, keyOf(slot, 1)) },
       { node: 'c1', request: redis.get(id, keyOf(slot, 0)) },
     ];
-    return inTurn.filter((_, place) => place % 2 === i % 2).map((it) => ({ at: START + i + 0.5, ...it }));
+    return inTurn.filter((_, place) => place % 2 === i % 2).map((it) => ({ at: start + i + 0.5, ...it }));
   });
   return [...first, ...later.flat()].map((it) => ({ ...it, at: it.at * PERIOD }));
 }
 
-function worldOf({ sizes, moves, hasClients, stalled, duration, dead }: Moving) {
+function worldOf({ sizes, moves, hasClients, stalled, duration, dead, nodeTimeout }: Moving) {
+  // A cluster that has just booted may refuse writes until shortly before the operator begins.
+  const start = nodeTimeout + 3.5;
   const shards = redis.shardsOf(sizes);
-  const window = [START * PERIOD, (START + duration) * PERIOD] as const;
+  const window = [start * PERIOD, (start + duration) * PERIOD] as const;
   const stalls = stalled.map((it): MessageFilter => ({ ...it, window, then: { kind: 'hold', until: window[1] } }));
   // Each step that follows the stall happens again when the move is over.
   const duplicates = filters.duplicate({ type: MOVE_MESSAGES }, PERIOD / 2);
-  const plan = convergingPlan(redis.clusterOf(sizes), window[1] + PERIOD, redis.IN_THE_END, {
+  const nodes = redis.clusterOf(sizes, { backlog: 1, nodeTimeout: nodeTimeout * PERIOD });
+  const plan = convergingPlan(nodes, window[1] + PERIOD, redis.IN_THE_END, {
     up: shards.flat().filter((id) => id !== dead),
     moves: moves.map(({ slot, target }) => [slot, shards[target] ?? []]),
   });
-  const death = dead ? crashOf([dead])((START + DEATH) * PERIOD) : {};
-  const commands = moves.flatMap(({ slot, source }) => commandsFor(slot, shards[source]?.[0] ?? '', duration));
+  const death = dead ? crashOf([dead])((start + DEATH) * PERIOD) : {};
+  const commands = moves.flatMap(({ slot, source }) => commandsFor(slot, shards[source]?.[0] ?? '', start, duration));
   return {
     plan: disturbed(plan, { filters: [...stalls, duplicates] }, death),
     workload: redis.operatorAndClients({
       period: PERIOD,
-      start: START,
+      start,
       shards,
       moves,
       commands: hasClients ? commands : [],
@@ -81,6 +82,8 @@ interface Stall {
   /** The deaths that it is combined with. Default: that of either master. */
   readonly deaths?: readonly (NodeId | null)[];
   readonly sizes?: readonly number[];
+  /** Default: the shortest. Combining each stall with both ends would cost too much. */
+  readonly nodeTimeout?: number;
 }
 
 const entryFor = (replica: NodeId, type: Parameters<typeof redis.carries>[0]): Stall => ({
@@ -99,7 +102,7 @@ const stalls: Stall[] = [
   entryFor('a2', 'mark'),
   entryFor('b2', 'set'),
   entryFor('a2', 'delete'),
-  ...MOVE_MESSAGES.map((type) => ({ name: type, matches: [{ type }] })),
+  ...MOVE_MESSAGES.map((type) => ({ name: type, matches: [{ type }], nodeTimeout: promises.nodeTimeout.to })),
   // The replica that is promoted has to wait for the other one.
   { ...entryFor('a3', 'delete'), sizes: [3, 1, 1], deaths: ['a1'] },
   { ...entryFor('b3', 'set'), sizes: [1, 3, 1], deaths: ['b1'] },
@@ -113,14 +116,15 @@ const stalledMoves = redis.partD.sweep({
   properties: allRulesOf('D'),
   dimensions: { 'held back': stalls, dies: [null, 'a1', 'b1'] },
   skips: ({ 'held back': { deaths = ['a1', 'b1'] }, dies }) => !deaths.includes(dies),
-  world: ({ 'held back': { matches, sizes = [2, 2, 1] }, dies }) =>
+  world: ({ 'held back': { matches, sizes = [2, 2, 1], nodeTimeout = promises.nodeTimeout.from }, dies }) =>
     worldOf({
       sizes,
       moves: [moveOf(0, 1)],
       hasClients: true,
       stalled: matches,
       // It outlasts the failover, or else `maxLag`.
-      duration: dies === null ? 5 : DEATH + 6.5,
+      duration: dies === null ? 5 : DEATH + nodeTimeout + 4.5,
+      nodeTimeout,
       dead: dies,
     }),
 });
@@ -136,7 +140,14 @@ const twoMoves = redis.partD.sweep({
   },
   skips: (it) => !it['clients write'] && it['held back'] === 'restored',
   world: ({ 'other move': other, 'clients write': hasClients, 'held back': type }) =>
-    worldOf({ sizes: [1, 1, 1], moves: [moveOf(0, 1), other], hasClients, stalled: [{ type }], duration: 1.5 }),
+    worldOf({
+      sizes: [1, 1, 1],
+      moves: [moveOf(0, 1), other],
+      hasClients,
+      stalled: [{ type }],
+      duration: 1.5,
+      nodeTimeout: promises.nodeTimeout.from,
+    }),
 });
 
 const { says } = talkingTo('c1');

@@ -1,5 +1,5 @@
 /** The sweeps in which replicas lag while the master changes. Times are in ms. */
-import type { FilterAction, MessageMatch, NodeId, NodePlan } from '#course';
+import type { MessageFilter, MessageMatch, NodeId, NodePlan } from '#course';
 import { disturbed, sequencesOf, times, typed } from '#course';
 import * as redis from '#lab/08-redis';
 import {
@@ -28,7 +28,7 @@ const order = (server: NodeId, master: NodeId | null) =>
   });
 
 /** From this step on, the network does this to these messages, unless a later step says otherwise. */
-const fromNowOn = (match: MessageMatch, then: FilterAction): Step => ({
+const fromNowOn = (match: MessageMatch, then: MessageFilter['then']): Step => ({
   ...nothing,
   at: (at) => ({ filters: [{ ...match, window: [at, Infinity], then }] }),
 });
@@ -53,10 +53,10 @@ const playedReplicaSyncs = asks('op copies a', {
 });
 
 /** The played replica turns to b as soon as it has its snapshot, and so before b is a master. */
-const playedReplica = typed<redis.ServerTypes>().workload<null>({
+const playedReplica = typed<redis.RedisTypes>().workload<null>({
   init: () => ({ state: null }),
   onOutput(state, node, output) {
-    if (output.type !== 'received' || output.message.type !== 'fullResync') return { state };
+    if (output?.type !== 'received' || output.message.type !== 'fullResync') return { state };
     const { replId, offset } = output.message;
     return { state, requests: [{ node, after: 0, request: redis.send('b', { type: 'ack', replId, offset }) }] };
   },

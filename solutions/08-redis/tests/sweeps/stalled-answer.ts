@@ -87,7 +87,7 @@ export function stalledAnswer(it: StalledAnswer): PlannedWorld {
         requests: delayed(opening),
       }),
       onOutput(state, peer, output) {
-        if (output.type !== 'received') return { state };
+        if (output?.type !== 'received') return { state };
         const { message } = output;
         const epoch = Math.max(state.epoch, 'epoch' in message ? message.epoch : 0);
         const reactions = answer(peer, message);
