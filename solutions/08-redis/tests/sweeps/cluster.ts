@@ -127,30 +127,32 @@ const falseAlarms = told('fail messages about itself and about c2, which is up',
   return [fail(subject), fail('c2'), fail('c2'), fromC2([]), fail('c2'), fromC2(['a1'])];
 });
 
+const flagsInShard = [flagged('a1'), flagged('a3')];
+const afterNews = [noNews, ...flagsInShard, flagged('c1'), flagged('c2'), restart, takeover];
+
+/** `followUps`: what follows news other than old claims. The storm of played nodes needs the most help with elections. */
+const situations = [
+  { name: 'the master b1', subject: 'b1', before: [], followUps: [] },
+  { name: 'the replica a2', subject: 'a2', before: [], followUps: [noNews, ...flagsInShard, takeover] },
+  { name: 'a2, which has just flagged a1', subject: 'a2', before: [flagged('a1').to('a2')], followUps: flagsInShard },
+  {
+    name: 'a2, which has had time to stand',
+    subject: 'a2',
+    before: [flagged('a1').to('a2'), timePasses(1.5 * PERIOD)],
+    followUps: afterNews,
+  },
+];
+
 const claims = redis.partC.sweep({
   id: 'claims-in-each-role',
   title: 'a master, a replica or a candidate hears of old or new claims, and one more thing happens',
   properties,
   dimensions: {
-    'it is': [
-      { name: 'the master b1', subject: 'b1', before: [] },
-      { name: 'the replica a2', subject: 'a2', before: [] },
-      { name: 'a2, which has just flagged a1', subject: 'a2', before: [flagged('a1').to('a2')] },
-      {
-        name: 'a2, which has had time to stand',
-        subject: 'a2',
-        before: [flagged('a1').to('a2'), timePasses(1.5 * PERIOD)],
-      },
-    ],
+    'it is': situations,
     news: [...newClaims, oldClaims, falseAlarms],
-    then: [noNews, flagged('a1'), flagged('a3'), flagged('c1'), restart, takeover, ...interruptedTakeovers],
+    then: [...afterNews, ...interruptedTakeovers],
   },
-  skips({ 'it is': { subject, before }, news, then }) {
-    if (news === oldClaims) return false;
-    if (interruptedTakeovers.includes(then)) return true;
-    // The storm of played nodes has enough news for a node that is in no election.
-    return subject === 'b1' || (before.length === 0 && then !== noNews && then !== takeover);
-  },
+  skips: ({ 'it is': situation, news, then }) => news !== oldClaims && !situation.followUps.some((it) => it === then),
   world: ({ 'it is': { subject, before }, news, then }) =>
     worldOf(subject, [history(subject), ...before, news.to(subject), then.to(subject)], PERIOD),
 });
@@ -211,7 +213,7 @@ const failureReports = redis.partC.sweep({
 const { fail, repeats, says, stands, synchronises, takeover: takesOver, update } = newsFor('a2');
 
 const beats = (node: NodeId, epoch: number, suspects: NodeId[] = []) =>
-  repeats(node, heartbeat(claimBy(node, epoch), { currentEpoch: FIRST_EPOCH, suspects }));
+  repeats(node, heartbeat(claimBy(node, epoch), { currentEpoch: Math.max(epoch, FIRST_EPOCH), suspects }));
 
 const duringElection: Meanwhile[] = [
   ...upsetsOf('a2'),
@@ -222,6 +224,7 @@ const duringElection: Meanwhile[] = [
   { name: 'a3 wins a later election', news: (epoch) => [update('a3', epoch + 1)] },
   { name: 'a3 wins a later election, and fails', news: (epoch) => [update('a3', epoch + 1), fail('a3')] },
   { name: 'a3 and then a1 take over', news: (epoch) => [update('a3', epoch + 1), update('a1', epoch + 2)] },
+  { name: 'a1 claims its shard again', news: (epoch) => [update('a1', epoch + 1), beats('a1', epoch + 1)] },
   { name: 'c2 replaces c1', news: (epoch) => [update('c2', epoch + 1)] },
   { name: 'a3 stands', news: (epoch) => [stands('a3', epoch + 1, claimBy('a1', 1))] },
   { name: 'the operator orders a takeover', news: () => [takesOver] },

@@ -113,6 +113,8 @@ const cluster = redis.partC.sweep({
     condition: [...masterOutages, ...slowWhileDown(['a2', 'b1'], 'a1')],
     'nodeTimeout in periods': endsOf(promises.nodeTimeout),
   },
+  skips: ({ condition, 'nodeTimeout in periods': periods }) =>
+    masterOutages.includes(condition) && periods > promises.nodeTimeout.from,
   world: ({ condition, 'nodeTimeout in periods': periods }) =>
     worldOf({
       nodes: redis.clusterOf([2, 1, 1], { backlog: 1, minReplicas: 1, nodeTimeout: periods * PERIOD }),

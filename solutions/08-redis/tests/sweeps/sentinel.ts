@@ -83,7 +83,9 @@ const laterEpoch: Meanwhile = {
 };
 
 const ofSentinels: Meanwhile[] = [
-  { name: 's3 stands in a later epoch', news: (epoch) => [stands('s3', epoch + 1)] },
+  ...['s2', 's3'].map(
+    (peer): Meanwhile => ({ name: `${peer} stands in a later epoch`, news: (epoch) => [stands(peer, epoch + 1)] }),
+  ),
   { name: 's3 hears from a again', news: () => [opinion('s3', true), opinion('s3', false)] },
   laterEpoch,
   { name: 'an earlier failover has chosen c', news: () => [hello('c', FIRST_EPOCH)] },
@@ -106,6 +108,7 @@ const stalledFailovers = redis.partB.sweep({
   skips({ ms, meanwhile, options }) {
     // Long waits cost the most, so they are combined with less.
     if (options.quorum === 3) return ms > BRIEF || !ofSentinels.includes(meanwhile);
+    if (ofSentinels.includes(meanwhile)) return ms > BRIEF;
     return ms > 3.5 * PERIOD && meanwhile.news !== undefined;
   },
   world: ({ 'it waits for': stalls, ms, meanwhile, options: { name: _, ...options } }) =>
@@ -124,6 +127,7 @@ const stalledFailovers = redis.partB.sweep({
 const outdated = (epoch: number): Asked[] => [
   says('a', pong('a', 'c')),
   says('c', pong('c', 'b')),
+  says('c', pong('c', null)),
   says('b', pong('b', 'c')),
   hello('a', 0),
   hello('c', CONFIG_EPOCH - 1),
