@@ -130,7 +130,7 @@ const falseAlarms = told('fail messages about itself and about c2, which is up',
 const flagsInShard = [flagged('a1'), flagged('a3')];
 const afterNews = [noNews, ...flagsInShard, flagged('c1'), flagged('c2'), restart, takeover];
 
-/** `followUps`: what follows news other than old claims. The storm of played nodes needs the most help with elections. */
+/** Old claims are combined with every follow-up, and other news only with the `followUps` that matter there. */
 const situations = [
   { name: 'the master b1', subject: 'b1', before: [], followUps: [] },
   { name: 'the replica a2', subject: 'a2', before: [], followUps: [noNews, ...flagsInShard, takeover] },
@@ -148,12 +148,12 @@ const claims = redis.partC.sweep({
   title: 'a master, a replica or a candidate hears of old or new claims, and one more thing happens',
   properties,
   dimensions: {
-    'it is': situations,
+    node: situations,
     news: [...newClaims, oldClaims, falseAlarms],
     then: [...afterNews, ...interruptedTakeovers],
   },
-  skips: ({ 'it is': situation, news, then }) => news !== oldClaims && !situation.followUps.some((it) => it === then),
-  world: ({ 'it is': { subject, before }, news, then }) =>
+  skips: ({ node: situation, news, then }) => news !== oldClaims && !situation.followUps.some((it) => it === then),
+  world: ({ node: { subject, before }, news, then }) =>
     worldOf(subject, [history(subject), ...before, news.to(subject), then.to(subject)], PERIOD),
 });
 
@@ -162,7 +162,7 @@ const requestsForVotes = redis.partC.sweep({
   title: 'two replicas ask for votes in an old, the current and a new epoch, and only one master is flagged',
   properties,
   dimensions: {
-    asked: ['b1', 'a2'],
+    voter: ['b1', 'a2'],
     'their claims are': [
       { name: 'outdated', a1: 1, c1: 2 },
       { name: 'current', ...EPOCHS },
@@ -171,18 +171,18 @@ const requestsForVotes = redis.partC.sweep({
     flagged: ['a1', 'c1'],
     'in between': [noNews, restart, takeover, oldClaims],
   },
-  world({ asked, 'their claims are': epochs, flagged: master, 'in between': between }) {
-    const { stands } = newsFor(asked);
+  world({ voter, 'their claims are': epochs, flagged: master, 'in between': between }) {
+    const { stands } = newsFor(voter);
     const requests = (epoch: number, rivalEpoch = epoch) => [
       stands('a3', epoch, claimBy('a1', epochs.a1)),
       stands('c2', rivalEpoch, claimBy('c1', epochs.c1)),
     ];
     const { current } = EPOCHS;
     const all = [...requests(current - 1), ...requests(current), ...requests(current + 1, current + 2)];
-    const round = [flagged(master).to(asked), asks('requests', ...inOrder(all))];
+    const round = [flagged(master).to(voter), asks('requests', ...inOrder(all))];
     // The second time, the requests are duplicates, and arrive in the opposite order.
-    const again = [flagged(master).to(asked), asks('duplicates', ...inOrder(all.toReversed()))];
-    return worldOf(asked, [history(asked), ...round, between.to(asked), ...again], 0);
+    const again = [flagged(master).to(voter), asks('duplicates', ...inOrder(all.toReversed()))];
+    return worldOf(voter, [history(voter), ...round, between.to(voter), ...again], 0);
   },
 });
 

@@ -50,9 +50,9 @@ const answering =
   };
 
 const stages = [
-  { name: "s2's opinion", peer: 's2', type: 'isDown' },
-  { name: "s2's vote", peer: 's2', type: 'askVote' },
-  { name: 'b to become a master', peer: 'b', type: 'replicaOf' },
+  { name: "waiting for s2's opinion", peer: 's2', type: 'isDown' },
+  { name: "waiting for s2's vote", peer: 's2', type: 'askVote' },
+  { name: 'waiting for b to become a master', peer: 'b', type: 'replicaOf' },
 ] as const;
 
 const BRIEF = 0.3 * PERIOD;
@@ -100,7 +100,7 @@ const stalledFailovers = redis.partB.sweep({
   title: 'a sentinel waits for one answer during its failover, and something changes meanwhile',
   properties,
   dimensions: {
-    'it waits for': stages,
+    stage: stages,
     ms: [BRIEF, 3.5 * PERIOD, 12 * PERIOD],
     meanwhile: [...upsetsOf('s1'), ...ofServers, ...rivalries, ...ofSentinels],
     options: limits,
@@ -111,7 +111,7 @@ const stalledFailovers = redis.partB.sweep({
     if (ofSentinels.includes(meanwhile)) return ms > BRIEF;
     return ms > 3.5 * PERIOD && meanwhile.news !== undefined;
   },
-  world: ({ 'it waits for': stalls, ms, meanwhile, options: { name: _, ...options } }) =>
+  world: ({ stage: stalls, ms, meanwhile, options: { name: _, ...options } }) =>
     stalledAnswer({
       nodes: nodesWith(3, options),
       subject: 's1',
@@ -142,8 +142,8 @@ const outdatedMessages = redis.partB.sweep({
   id: 'outdated-messages',
   title: 'messages about earlier masters reach a sentinel at each stage of its failover',
   properties,
-  dimensions: { 'it waits for': stages, also: [calm, ...ofServers, laterEpoch] },
-  world: ({ 'it waits for': stalls, also }) =>
+  dimensions: { stage: stages, also: [calm, ...ofServers, laterEpoch] },
+  world: ({ stage: stalls, also }) =>
     stalledAnswer({
       nodes: nodesWith(3, {}),
       subject: 's1',
