@@ -26,6 +26,10 @@ import { lastRumours, lastUpdates } from './storms/last-updates.ts';
 import { mailStorm } from './storms/mail.ts';
 import { backedUpStorms, roundsStorms } from './storms/rumours.ts';
 import { scriptedStorms } from './storms/scripted-sites.ts';
+import { certificateSequences, returningCopies } from './sweeps/certificates.ts';
+import { lastingBackup, lastingConditions, stalledDeletions, stalledExchanges } from './sweeps/exchanges.ts';
+import { mailSequences } from './sweeps/mail.ts';
+import { lastingRumours, rumourSequences } from './sweeps/rumours.ts';
 
 export const hiddenTests: readonly Test[] = [
   // A. Direct mail
@@ -37,6 +41,7 @@ export const hiddenTests: readonly Test[] = [
   burstStorms.mail,
   scriptedStorms.mail,
   ...sizes.mail,
+  mailSequences,
   // B. Anti-entropy
   ...exchangeScenarios,
   ...crashScenarios,
@@ -53,6 +58,8 @@ export const hiddenTests: readonly Test[] = [
   lastUpdates,
   scriptedStorms.contents,
   ...sizes.contents,
+  stalledExchanges,
+  lastingConditions,
   // C. Rumour mongering
   ...roundsStorms,
   ...rumourScenarios,
@@ -62,6 +69,9 @@ export const hiddenTests: readonly Test[] = [
   lastRumours,
   scriptedStorms.rumours,
   ...sizes.rumours,
+  rumourSequences,
+  lastingRumours,
+  lastingBackup,
   ...metrics,
   // D. Death certificates
   ...deletionScenarios,
@@ -76,4 +86,7 @@ export const hiddenTests: readonly Test[] = [
   burstStorms.certificates,
   scriptedStorms.certificates,
   ...sizes.certificates,
+  stalledDeletions,
+  certificateSequences,
+  returningCopies,
 ];

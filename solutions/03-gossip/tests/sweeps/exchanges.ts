@@ -1,0 +1,119 @@
+/** Lab 03, hidden: exchanges that stall at each hop, and exchanges under conditions that last. Times are in ms. */
+
+import { conditions, endsOf, type Json, type PlannedWorld, sequencesOf, stalled } from '#course';
+import * as gossip from '#lab/03-gossip';
+import { deletes, exchanges, inTurn, restarts, type Step, two, updates, withParts } from './steps.ts';
+
+const keys = ['x', 'y', 'z'];
+const delay = 2;
+const anyCopy = [...gossip.databaseRules, ...gossip.databaseConventions];
+
+const hops = [1, 2, 3];
+
+/** Each site has news for the other when n2 starts the exchange that stalls. */
+function stalledExchange(options: { readonly [name: string]: Json }, hop: number, meanwhile: readonly Step[]) {
+  const start = 10;
+  const gap = 20;
+  const before = [updates('n2', 'x').at(1), updates('n10', 'y').at(2), exchanges('n2').at(start)];
+  const stall = stalled({ start, delay, hop, match: {}, for: (meanwhile.length + 1) * gap });
+  const askedAt = stall.to + gap;
+  const plan = { network: { delay }, until: askedAt + 1 };
+  const world = gossip.calm(two, options, plan, gossip.askAll(askedAt, two, keys));
+  return gossip.whileConverging(withParts(world, ...before, stall, ...inTurn(meanwhile, stall.from + 1, gap).parts));
+}
+
+export const stalledExchanges = gossip.partB.sweep({
+  id: 'stalled-exchanges',
+  title: 'one message of an exchange is held back during updates, restarts and other exchanges',
+  properties: [...anyCopy, gossip.converges, gossip.equalSums],
+  dimensions: {
+    exchange: gossip.exchangeForms,
+    'stalled hop': hops,
+    meanwhile: sequencesOf(
+      two.flatMap((site) => [updates(site, 'x'), restarts(site), exchanges(site)]),
+      1,
+      2,
+    ),
+  },
+  world: ({ exchange, 'stalled hop': hop, meanwhile }) => stalledExchange({ exchange }, hop, meanwhile),
+});
+
+export const stalledDeletions = gossip.partD.sweep({
+  id: 'stalled-deletions',
+  title: 'one message of an exchange is held back while an item is deleted, or deleted and updated again',
+  properties: [
+    gossip.nothingInvented,
+    gossip.stampsRise,
+    gossip.accurateReports,
+    ...gossip.deletionRules,
+    gossip.reinstatedSurvives,
+    gossip.certificatesAreKept,
+  ],
+  dimensions: {
+    exchange: gossip.exchangeForms,
+    'stalled hop': hops,
+    meanwhile: sequencesOf(
+      two.flatMap((site) => [deletes(site, 'x'), updates(site, 'x')]),
+      1,
+      2,
+    ),
+  },
+  // No certificate expires before the run ends.
+  world: ({ exchange, 'stalled hop': hop, meanwhile }) =>
+    stalledExchange({ exchange, ...gossip.lifetimes, tau1: gossip.promises.tau1.to }, hop, meanwhile),
+});
+
+const period = gossip.promises.period.from;
+
+/** None is a crash, because the rule about the rate of exchanges assumes that sites stay up. */
+const lasting = {
+  condition: [
+    conditions.idle,
+    conditions.slow('n10', 1.5 * period),
+    conditions.silent('n10'),
+    conditions.cut({ to: 'n10' }),
+    conditions.steadyLoad(0.8 * period, (nth) => {
+      const { node, request } = gossip.update(0, 'n2', 'z', `v${nth + 1}`);
+      return { node, request };
+    }),
+  ],
+  'for how many cycles': [3, 70],
+  'x is updated': ['at its start', 'at its end'],
+} as const;
+
+type Lasting = { readonly [Dimension in keyof typeof lasting]: (typeof lasting)[Dimension][number] };
+
+/** Nothing is updated afterwards, because that could restart exchanges that have stopped. */
+function underCondition(options: { readonly [name: string]: Json }, it: Lasting): PlannedWorld {
+  const start = 3.5 * period;
+  const healAt = start + it['for how many cycles'] * period;
+  const askedAt = healAt + 4 * period;
+  const plan = { network: { delay }, healAt, until: askedAt + 1 };
+  const gets = [...gossip.askAll(healAt, two, ['x']), ...gossip.askAll(askedAt, two, keys)];
+  return gossip.whileConverging(
+    withParts(
+      gossip.calm(two, { ...options, cycles: 'timer', period }, plan, gets),
+      updates('n10', 'y').at(1),
+      it.condition.during(start, healAt),
+      updates('n2', 'x').at(it['x is updated'] === 'at its start' ? start + 1 : healAt - 1),
+    ),
+  );
+}
+
+export const lastingConditions = gossip.partB.sweep({
+  id: 'lasting-conditions',
+  title: 'two sites exchange on their timers while one is idle, slow, cut off or busy, briefly or for long',
+  properties: [...anyCopy, gossip.converges, gossip.regularExchanges, gossip.equalSums],
+  dimensions: { exchange: gossip.exchangeForms, ...lasting },
+  world: (it) => underCondition({ exchange: it.exchange }, it),
+});
+
+export const lastingBackup = gossip.partC.sweep({
+  id: 'lasting-backup',
+  title: 'two sites back up their rumours while one is idle, slow, cut off or busy, briefly or for long',
+  properties: [...anyCopy, gossip.everywhereInTheEnd, gossip.exchangesContinue(gossip.everywhereInTheEnd)],
+  dimensions: { exchange: ['push', 'pull'], antiEntropy: endsOf(gossip.promises.antiEntropy), ...lasting },
+  // Each rumour is told once, so only an exchange can make up for its loss.
+  world: ({ exchange, antiEntropy, ...it }) =>
+    underCondition({ exchange, antiEntropy, lose: { feedback: false, by: 'counter', k: 1 } }, it),
+});

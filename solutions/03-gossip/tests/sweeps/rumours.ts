@@ -1,0 +1,67 @@
+/** Lab 03 C, hidden: what can happen to one rumour while it is hot. Times are in ms. */
+
+import { conditions, type Disturbance, endsOf, filters, sequencesOf } from '#course';
+import * as gossip from '#lab/03-gossip';
+import { inTurn, restarts, type Step, two, updates, waits, withParts } from './steps.ts';
+
+const { period } = gossip;
+const properties = [...gossip.databaseRules, ...gossip.databaseConventions, ...gossip.rumourRules];
+
+/** n2 updates x before the first cycle. After the `disturbed` cycles, there is time to lose interest. */
+function inRounds(options: gossip.RumourOptions, disturbed: number, ...parts: readonly ReturnType<Disturbance>[]) {
+  const most = disturbed + options.lose.k + 4;
+  const plan = { nodes: gossip.sites(two, options), network: { delay: 5 }, until: (most + 1) * period };
+  return withParts({ plan, workload: gossip.rounds(two, { most }) }, updates('n2', 'x').at(period / 2), ...parts);
+}
+
+const lost = (type: 'rumours' | 'feedback'): Step => ({
+  name: `the next cycle's ${type} messages are lost`,
+  at: (at) => ({ filters: [filters.drop({ type, window: [at, at + period] })] }),
+});
+
+export const rumourSequences = gossip.partC.sweep({
+  id: 'rumour-sequences',
+  title: 'while a rumour is hot, its key is updated again, messages are lost, or its site restarts',
+  properties,
+  dimensions: {
+    exchange: gossip.exchangeForms,
+    feedback: [true, false],
+    antiEntropy: [null, 1],
+    'one step per cycle': sequencesOf(
+      [waits(0), updates('n2', 'x'), updates('n10', 'x'), lost('rumours'), lost('feedback'), restarts('n2')],
+      2,
+      2,
+    ),
+  },
+  world({ exchange, feedback, antiEntropy, 'one step per cycle': steps }) {
+    const options = gossip.table1(2, { exchange, antiEntropy, lose: { feedback, by: 'counter', k: 2 } });
+    return inRounds(options, steps.length, ...inTurn(steps, 1.5 * period, period).parts);
+  },
+});
+
+export const lastingRumours = gossip.partC.sweep({
+  id: 'lasting-rumours',
+  title: 'a rumour is hot while its site is idle, cut off or busy, briefly or for long',
+  properties,
+  dimensions: {
+    exchange: gossip.exchangeForms,
+    feedback: [true, false],
+    k: endsOf(gossip.promises.k),
+    condition: [
+      conditions.idle,
+      conditions.cut({ from: 'n2' }),
+      conditions.cut({ to: 'n2' }),
+      conditions.steadyLoad(period, (nth) => {
+        const { node, request } = gossip.update(0, 'n2', `k${nth + 1}`, `v${nth + 1}`);
+        return { node, request };
+      }),
+    ],
+    'for how many cycles': [2, 40],
+  },
+  world({ exchange, feedback, k, condition, 'for how many cycles': cycles }) {
+    const start = 0.75 * period;
+    const end = start + cycles * period;
+    const options = gossip.table1(k, { exchange, lose: { feedback, by: 'counter', k } });
+    return inRounds(options, cycles, condition.during(start, end), updates('n10', 'y').at(end));
+  },
+});
