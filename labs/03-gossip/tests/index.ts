@@ -10,6 +10,7 @@ export * from './rules/convergence.ts';
 export { databaseRules, nothingRolledBack, stampsRise } from './rules/database.ts';
 export * from './rules/entries.ts';
 export * from './rules/exchange-cycles.ts';
+export * from './rules/exchange-direction.ts';
 export * from './rules/exchanges.ts';
 export { nothingInvented } from './rules/origins.ts';
 export * from './rules/reports.ts';

@@ -26,8 +26,14 @@ import { lastRumours, lastUpdates } from './storms/last-updates.ts';
 import { mailStorm } from './storms/mail.ts';
 import { backedUpStorms, roundsStorms } from './storms/rumours.ts';
 import { scriptedStorms } from './storms/scripted-sites.ts';
-import { certificateSequences, returningCopies } from './sweeps/certificates.ts';
-import { lastingBackup, lastingConditions, stalledDeletions, stalledExchanges } from './sweeps/exchanges.ts';
+import { certificateSequences, lastingCertificates, returningCopies } from './sweeps/certificates.ts';
+import {
+  everyDifference,
+  lastingBackup,
+  lastingConditions,
+  stalledDeletions,
+  stalledExchanges,
+} from './sweeps/exchanges.ts';
 import { mailSequences } from './sweeps/mail.ts';
 import { lastingRumours, rumourSequences } from './sweeps/rumours.ts';
 
@@ -58,6 +64,7 @@ export const hiddenTests: readonly Test[] = [
   lastUpdates,
   scriptedStorms.contents,
   ...sizes.contents,
+  everyDifference,
   stalledExchanges,
   lastingConditions,
   // C. Rumour mongering
@@ -89,4 +96,5 @@ export const hiddenTests: readonly Test[] = [
   stalledDeletions,
   certificateSequences,
   returningCopies,
+  lastingCertificates,
 ];

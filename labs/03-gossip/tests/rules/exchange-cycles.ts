@@ -68,9 +68,9 @@ const startOfExchange = { kind: 'send', types: ['checksum', 'contents'] } as con
 
 /**
  * For worlds without crashes. Any unprompted message starts an exchange, unless it is a rumour or an answer to one.
- * `isExact`: whether it checks the rate and the partners, or only that the exchanges do not stop.
+ * `demand`: that the exchanges do not stop, that none is late, or also that none is extra and no partner is left out.
  */
-const beginnings = (rule: Rule, isExact: boolean) =>
+const beginnings = (rule: Rule, demand: 'continuing' | 'timely' | 'exact') =>
   typed<CycleTypes>().property<Beginnings>({
     ...ruleOf(rule),
     kind: 'always',
@@ -91,7 +91,7 @@ const beginnings = (rule: Rule, isExact: boolean) =>
         const site = state.sites[node] as Beginning; // nodes of the plan
         const idle = cyclesAt(state, site, at) - site.last;
         // A timer may be reset a little early or late.
-        const most = isExact ? 1.25 * state.every + 0.75 : 20 * state.every;
+        const most = demand === 'continuing' ? 20 * state.every : 1.25 * state.every + 0.75;
         if (idle > most && Object.keys(state.sites).length > 1) {
           const { every, period } = state;
           const since = site.begun === 0 ? 'start' : site.ref;
@@ -120,7 +120,7 @@ const beginnings = (rule: Rule, isExact: boolean) =>
         site.ref = ref;
         site.partners[to] = true;
         state.exercised ||= site.begun > 1;
-        if (!isExact) return state;
+        if (demand !== 'exact') return state;
         const { begun } = site;
         if (begun > 2 + (1.2 * now) / state.every) {
           const elapsed = now <= 1 ? `one ${unitOf(state)}` : `${Math.ceil(now)} ${unitOf(state)}s`;
@@ -140,7 +140,7 @@ const beginnings = (rule: Rule, isExact: boolean) =>
   });
 
 /** The argument is the liveness rule that depends on the exchanges. */
-export const exchangesContinue = (rule: Rule) => beginnings(rule, false);
+export const exchangesContinue = (rule: Rule) => beginnings(rule, 'continuing');
 
 export const regularExchanges = beginnings(
   {
@@ -153,5 +153,8 @@ export const regularExchanges = beginnings(
     cause: [causeOf(partnerLeftOut, wrongPartnerRange), causeOf(exchangeOverdue, exchangesStop), cyclesTooShort],
     lecture: 'anti-entropy',
   },
-  true,
+  'exact',
 );
+
+/** The same rule, for worlds that lose or delay messages, where a retransmission would look like an extra exchange. */
+export const timelyExchanges = beginnings(regularExchanges, 'timely');

@@ -1,8 +1,8 @@
 /** Lab 03 D, hidden: what can happen to one certificate at each age. Times are in ms. */
 
-import { endsOf, sequencesOf, times } from '#course';
+import { conditions, endsOf, type NodeId, type Substitutes, sequencesOf, times } from '#course';
 import * as gossip from '#lab/03-gossip';
-import { deletes, exchanges, inTurn, restarts, two, updates, waits, withParts } from './steps.ts';
+import { deletes, exchanges, inTurn, restarts, steadily, two, updates, waits, withParts } from './steps.ts';
 
 const { promises } = gossip;
 
@@ -11,11 +11,16 @@ const gap = 35;
 const network = { delay: 2 };
 const deletedAt = 4 * gap;
 
+/** The sites take turns to start an exchange. */
 const turns = (start: number, count: number): gossip.Requests =>
-  times(count, (i) => gossip.cycle(start + i * gap, two[i % 2] ?? '', start + i));
+  times(count, (i) => gossip.cycle(start + i * gap, two[(i + 1) % 2] ?? '', start + i));
 
-/** Both sites have x when n2 deletes it. */
-const opening = [gossip.update(1, 'n2', 'x', 'v'), ...turns(gap, 2), gossip.deletion(deletedAt, 'n2', 'x')];
+/** Both sites have x when one deletes it. Its value is empty, which makes it the item that is most like a certificate. */
+const opening = (deleter: NodeId, substitutes: Substitutes): gossip.Requests => [
+  gossip.update(1, 'n2', 'x', substitutes.unusual('value', '', 'v1'), 'u1'),
+  ...turns(gap, 2),
+  gossip.deletion(deletedAt, deleter, 'x'),
+];
 
 const properties = [
   gossip.nothingInvented,
@@ -40,25 +45,20 @@ const wait = waits(700);
 
 export const certificateSequences = gossip.partD.sweep({
   id: 'certificate-sequences',
-  title: 'a deletion is followed by up to three exchanges, changes, restarts or waits of more than τ₁',
+  title:
+    'a deletion is followed by up to three exchanges, changes, restarts or waits; the sites meet after one more wait',
   properties,
   dimensions: {
     retention: endsOf(promises.retention),
-    steps: sequencesOf(
-      [wait, exchanges('n2'), restarts('n2'), updates('n2', 'x'), ...two.map((it) => deletes(it, 'x'))],
-      1,
-      3,
-    ),
+    steps: sequencesOf([wait, ...two.map(exchanges), restarts('n2'), updates('n2', 'x'), deletes('n10', 'x')], 1, 3),
   },
-  world({ retention, steps }) {
+  world({ retention, steps }, substitutes) {
     const lifetimes = { ...short, retention };
-    const { parts, end } = inTurn(steps, deletedAt + gap, gap);
+    const { parts, end } = inTurn([...steps, wait], deletedAt + gap, gap);
     const { gets, ...plan } = observations(end + 2 * gap, lifetimes);
-    const requests = [...opening, ...turns(end, 2), ...gets];
-    return withParts(
-      gossip.calm(two, { exchange: 'push-pull', ...lifetimes }, { network, ...plan }, requests),
-      ...parts,
-    );
+    const requests = [...opening('n2', substitutes), ...turns(end, 2), ...gets];
+    // In push, a site can awaken its certificate without the other learning of it.
+    return withParts(gossip.calm(two, { exchange: 'push', ...lifetimes }, { network, ...plan }, requests), ...parts);
   },
 });
 
@@ -72,20 +72,44 @@ export const returningCopies = gossip.partD.sweep({
     tau2: endsOf(promises.tau2),
     retention: endsOf(promises.retention),
     certificate: ['active', 'dormant'],
-    meanwhile: sequencesOf([restarts('n2'), ...two.flatMap((site) => [updates(site, 'x'), deletes(site, 'x')])], 0, 1),
+    deleter: two,
+    'the other site updates x': ['never', 'at the instant of the deletion', 'just before it returns'],
   },
   // Nothing is promised after τ₁ without a retention site, and the shortest τ₂ leaves no time to return.
   skips: ({ certificate, retention, tau2 }) =>
     certificate === 'dormant' && (retention === 0 || tau2 === promises.tau2.from),
-  world({ exchange, certificate, meanwhile, ...lifetimes }) {
+  world({ exchange, certificate, deleter, 'the other site updates x': when, ...lifetimes }, substitutes) {
     const { tau1, tau2 } = lifetimes;
     const count = 8;
     // The exchanges are over shortly before the certificate's state would change.
     const last = deletedAt + tau1 + (certificate === 'dormant' ? tau2 : 0) - gossip.grace;
     const returnsAt = last - count * gap;
     const { gets, ...plan } = observations(last, lifetimes);
-    const requests = [...opening, ...turns(returnsAt, count), ...gets];
+    const requests = [...opening(deleter, substitutes), ...turns(returnsAt, count), ...gets];
     const world = gossip.calm(two, { exchange, ...lifetimes }, { network, ...plan }, requests);
-    return withParts(world, ...inTurn(meanwhile, returnsAt - gap, gap).parts);
+    if (when === 'never') return world;
+    const update = updates(deleter === 'n2' ? 'n10' : 'n2', 'x');
+    return withParts(world, update.at(when === 'just before it returns' ? returnsAt - gap : deletedAt));
+  },
+});
+
+export const lastingCertificates = gossip.partD.sweep({
+  id: 'lasting-certificates',
+  title: 'a certificate must expire while its site is idle, or never rests',
+  properties,
+  dimensions: {
+    retention: endsOf(promises.retention),
+    condition: [
+      conditions.idle,
+      steadily('n2 updates y', gap, (nth) => gossip.update(0, 'n2', 'y', `v${nth}`, `y${nth}`)),
+      ...two.map((site) => steadily(`${site} starts an exchange`, gap, (nth) => gossip.cycle(0, site, 1000 + nth))),
+    ],
+  },
+  world({ retention, condition }, substitutes) {
+    const lifetimes = { tau1: promises.tau1.from, tau2: promises.tau2.from, retention };
+    const { gets, ...plan } = observations(deletedAt, lifetimes);
+    const requests = [...opening('n2', substitutes), ...turns(deletedAt + gap, 2), ...gets];
+    const world = gossip.calm(two, { exchange: 'push-pull', ...lifetimes }, { network, ...plan }, requests);
+    return withParts(world, condition.during(deletedAt + 3 * gap, plan.until));
   },
 });

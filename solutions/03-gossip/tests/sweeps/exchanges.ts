@@ -1,12 +1,41 @@
-/** Lab 03, hidden: exchanges that stall at each hop, and exchanges under conditions that last. Times are in ms. */
+/** Lab 03, hidden: single exchanges, calm or stalled, and exchanges under conditions that last. Times are in ms. */
 
 import { conditions, endsOf, type Json, type PlannedWorld, sequencesOf, stalled } from '#course';
 import * as gossip from '#lab/03-gossip';
-import { deletes, exchanges, inTurn, restarts, type Step, two, updates, withParts } from './steps.ts';
+import { deletes, exchanges, inTurn, restarts, type Step, steadily, two, updates, withParts } from './steps.ts';
 
 const keys = ['x', 'y', 'z'];
 const delay = 2;
 const anyCopy = [...gossip.databaseRules, ...gossip.databaseConventions];
+
+/** Who updates a key, and when. */
+const histories: readonly { readonly name: string; readonly at: { readonly [site: string]: number } }[] = [
+  { name: 'no site', at: {} },
+  { name: 'n2', at: { n2: 1 } },
+  { name: 'n10', at: { n10: 1 } },
+  { name: 'n2, then n10', at: { n2: 1, n10: 5 } },
+  { name: 'n10, then n2', at: { n10: 1, n2: 5 } },
+  { name: 'both at once', at: { n2: 1, n10: 1 } },
+];
+
+const updatesOf = (key: string, { at }: (typeof histories)[number], start: number): gossip.Requests =>
+  Object.entries(at).map(([site, after]) => gossip.update(start + after, site, key, `${key}-${site}`));
+
+export const everyDifference = gossip.partB.sweep({
+  id: 'every-difference',
+  title: 'two copies differ in one or two keys, in every way, and one site starts a single exchange',
+  properties: [gossip.oneExchangeResolves],
+  dimensions: {
+    exchange: gossip.exchangeForms,
+    starter: two,
+    'x is updated by': histories,
+    'y is updated by': histories,
+  },
+  world({ exchange, starter, 'x is updated by': x, 'y is updated by': y }) {
+    const plan = { network: { delay }, requests: [...updatesOf('x', x, 0), ...updatesOf('y', y, 10)], until: 160 };
+    return gossip.calm(two, { exchange }, plan, [gossip.cycle(50, starter, 1), ...gossip.askAll(150, two, ['x'])]);
+  },
+});
 
 const hops = [1, 2, 3];
 
@@ -63,7 +92,8 @@ export const stalledDeletions = gossip.partD.sweep({
     stalledExchange({ exchange, ...gossip.lifetimes, tau1: gossip.promises.tau1.to }, hop, meanwhile),
 });
 
-const period = gossip.promises.period.from;
+/** The longest, so that a condition lasts long for a design that counts ms, as well as for one that counts cycles. */
+const period = gossip.promises.period.to;
 
 /** None is a crash, because the rule about the rate of exchanges assumes that sites stay up. */
 const lasting = {
@@ -72,12 +102,10 @@ const lasting = {
     conditions.slow('n10', 1.5 * period),
     conditions.silent('n10'),
     conditions.cut({ to: 'n10' }),
-    conditions.steadyLoad(0.8 * period, (nth) => {
-      const { node, request } = gossip.update(0, 'n2', 'z', `v${nth + 1}`);
-      return { node, request };
-    }),
+    steadily('n2 updates z', 0.8 * period, (nth) => gossip.update(0, 'n2', 'z', `v${nth}`)),
   ],
   'for how many cycles': [3, 70],
+  before: sequencesOf([updates('n10', 'y')], 0, 1),
   'x is updated': ['at its start', 'at its end'],
 } as const;
 
@@ -93,7 +121,7 @@ function underCondition(options: { readonly [name: string]: Json }, it: Lasting)
   return gossip.whileConverging(
     withParts(
       gossip.calm(two, { ...options, cycles: 'timer', period }, plan, gets),
-      updates('n10', 'y').at(1),
+      ...inTurn(it.before, 1, 1).parts,
       it.condition.during(start, healAt),
       updates('n2', 'x').at(it['x is updated'] === 'at its start' ? start + 1 : healAt - 1),
     ),
@@ -103,7 +131,7 @@ function underCondition(options: { readonly [name: string]: Json }, it: Lasting)
 export const lastingConditions = gossip.partB.sweep({
   id: 'lasting-conditions',
   title: 'two sites exchange on their timers while one is idle, slow, cut off or busy, briefly or for long',
-  properties: [...anyCopy, gossip.converges, gossip.regularExchanges, gossip.equalSums],
+  properties: [...anyCopy, gossip.converges, gossip.timelyExchanges, gossip.equalSums],
   dimensions: { exchange: gossip.exchangeForms, ...lasting },
   world: (it) => underCondition({ exchange: it.exchange }, it),
 });
@@ -111,7 +139,7 @@ export const lastingConditions = gossip.partB.sweep({
 export const lastingBackup = gossip.partC.sweep({
   id: 'lasting-backup',
   title: 'two sites back up their rumours while one is idle, slow, cut off or busy, briefly or for long',
-  properties: [...anyCopy, gossip.everywhereInTheEnd, gossip.exchangesContinue(gossip.everywhereInTheEnd)],
+  properties: [...anyCopy, gossip.everywhereInTheEnd, gossip.timelyExchanges],
   dimensions: { exchange: ['push', 'pull'], antiEntropy: endsOf(gossip.promises.antiEntropy), ...lasting },
   // Each rumour is told once, so only an exchange can make up for its loss.
   world: ({ exchange, antiEntropy, ...it }) =>

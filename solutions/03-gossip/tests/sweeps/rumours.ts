@@ -1,8 +1,8 @@
 /** Lab 03 C, hidden: what can happen to one rumour while it is hot. Times are in ms. */
 
-import { conditions, type Disturbance, endsOf, filters, sequencesOf } from '#course';
+import { conditions, type Disturbance, endsOf, filters, type MessageFilter, sequencesOf } from '#course';
 import * as gossip from '#lab/03-gossip';
-import { inTurn, restarts, type Step, two, updates, waits, withParts } from './steps.ts';
+import { inTurn, restarts, type Step, steadily, two, updates, waits, withParts } from './steps.ts';
 
 const { period } = gossip;
 const properties = [...gossip.databaseRules, ...gossip.databaseConventions, ...gossip.rumourRules];
@@ -14,28 +14,38 @@ function inRounds(options: gossip.RumourOptions, disturbed: number, ...parts: re
   return withParts({ plan, workload: gossip.rounds(two, { most }) }, updates('n2', 'x').at(period / 2), ...parts);
 }
 
-const lost = (type: 'rumours' | 'feedback'): Step => ({
-  name: `the next cycle's ${type} messages are lost`,
-  at: (at) => ({ filters: [filters.drop({ type, window: [at, at + period] })] }),
+const inNextCycle = (name: string, filter: MessageFilter): Step => ({
+  name,
+  at: (at) => ({ filters: [{ ...filter, window: [at, at + period] }] }),
 });
+
+const ofAnswers = [
+  inNextCycle('answers are lost', filters.drop({ type: 'feedback' })),
+  inNextCycle('answers are duplicated', filters.duplicate({ type: 'feedback' }, 2)),
+];
+
+const steps = [
+  { ...waits(0), name: 'nothing happens' },
+  ...two.map((site) => updates(site, 'x')),
+  restarts('n2'),
+  inNextCycle('rumours are lost', filters.drop({ type: 'rumours' })),
+  ...ofAnswers,
+];
 
 export const rumourSequences = gossip.partC.sweep({
   id: 'rumour-sequences',
-  title: 'while a rumour is hot, its key is updated again, messages are lost, or its site restarts',
+  title: 'while a rumour is hot, its key is updated again, messages are lost or duplicated, or its site restarts',
   properties,
   dimensions: {
     exchange: gossip.exchangeForms,
     feedback: [true, false],
     antiEntropy: [null, 1],
-    'one step per cycle': sequencesOf(
-      [waits(0), updates('n2', 'x'), updates('n10', 'x'), lost('rumours'), lost('feedback'), restarts('n2')],
-      2,
-      2,
-    ),
+    'one step per cycle': sequencesOf(steps, 2, 2),
   },
-  world({ exchange, feedback, antiEntropy, 'one step per cycle': steps }) {
+  skips: (it) => !it.feedback && it['one step per cycle'].some((step) => ofAnswers.includes(step)),
+  world({ exchange, feedback, antiEntropy, 'one step per cycle': sequence }) {
     const options = gossip.table1(2, { exchange, antiEntropy, lose: { feedback, by: 'counter', k: 2 } });
-    return inRounds(options, steps.length, ...inTurn(steps, 1.5 * period, period).parts);
+    return inRounds(options, sequence.length, ...inTurn(sequence, 1.5 * period, period).parts);
   },
 });
 
@@ -51,10 +61,7 @@ export const lastingRumours = gossip.partC.sweep({
       conditions.idle,
       conditions.cut({ from: 'n2' }),
       conditions.cut({ to: 'n2' }),
-      conditions.steadyLoad(period, (nth) => {
-        const { node, request } = gossip.update(0, 'n2', `k${nth + 1}`, `v${nth + 1}`);
-        return { node, request };
-      }),
+      steadily('n2 updates a new key', period, (nth) => gossip.update(0, 'n2', `k${nth}`, `v${nth}`)),
     ],
     'for how many cycles': [2, 40],
   },

@@ -1,6 +1,6 @@
 /** What can happen in the sweeps' small worlds of two sites. Times are in ms. */
 
-import { crashOf, type Disturbance, disturbed, type NodeId, type PlannedWorld } from '#course';
+import { conditions, crashOf, type Disturbance, disturbed, type NodeId, type PlannedWorld } from '#course';
 import * as gossip from '#lab/03-gossip';
 
 export const two = ['n2', 'n10'] as const;
@@ -32,6 +32,15 @@ export const exchanges = (site: NodeId): Step => ({
 });
 
 export const waits = (lasts: number): Step => ({ name: `${lasts} ms pass`, at: () => ({}), lasts });
+
+/** A request every so many ms. `nth` counts from 1. */
+export const steadily = (name: string, every: number, requestOf: (nth: number) => gossip.Requests[number]) => ({
+  ...conditions.steadyLoad(every, (index) => {
+    const { node, request } = requestOf(index + 1);
+    return { node, request };
+  }),
+  name: `${name} every ${every} ms`,
+});
 
 /** What the steps add to a world if they are `gap` apart, and when they are over. */
 export function inTurn(steps: readonly Step[], start: number, gap: number) {
