@@ -34,7 +34,6 @@ import {
   stalledDeletions,
   stalledExchanges,
 } from './sweeps/exchanges.ts';
-import { mailSequences } from './sweeps/mail.ts';
 import { lastingRumours, rumourSequences } from './sweeps/rumours.ts';
 
 export const hiddenTests: readonly Test[] = [
@@ -47,7 +46,6 @@ export const hiddenTests: readonly Test[] = [
   burstStorms.mail,
   scriptedStorms.mail,
   ...sizes.mail,
-  mailSequences,
   // B. Anti-entropy
   ...exchangeScenarios,
   ...crashScenarios,

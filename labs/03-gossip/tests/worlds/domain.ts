@@ -144,6 +144,8 @@ export const promises = domain({
 
 export const exchangeForms = ['push', 'pull', 'push-pull'] as const;
 
+export const endsOfK = ['smallest k', 'largest k'] as const;
+
 const option = (isOn: (options: GossipTypes['options']) => boolean, excludes: readonly string[] = []) => ({
   seen: (plan: Plan) => isOn(optionsOf(plan)),
   excludes,
@@ -159,4 +161,9 @@ export const features: Features<GossipTypes> = {
   coin: option(({ lose }) => lose?.by === 'coin'),
   'anti-entropy': option(({ antiEntropy }) => typeof antiEntropy === 'number'),
   'retention sites': option(({ retention = 0 }) => retention > 0),
+  'smallest k': option(({ lose }) => lose?.k === promises.k.from),
+  'largest k': option(({ lose }) => lose?.k === promises.k.to, ['smallest k']),
+  'rarest anti-entropy': option(({ antiEntropy }) => antiEntropy === promises.antiEntropy.to),
+  'shortest τ₂': option(({ tau2 }) => tau2 === promises.tau2.from),
+  'most retention sites': option(({ retention }) => retention === promises.retention.to),
 };

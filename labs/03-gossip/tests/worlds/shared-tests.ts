@@ -13,7 +13,7 @@ import { neededBeforeTheCycle } from '../rules/rumour-answers.ts';
 import { rumourCycles } from '../rules/rumour-cycles.ts';
 import { hotRumoursAreTold, interestIsLost } from '../rules/rumour-liveness.ts';
 import { stampsInOrder } from '../rules/stamp-order.ts';
-import { exchangeForms, promises } from './domain.ts';
+import { endsOfK, exchangeForms, promises } from './domain.ts';
 import { calm, faulty } from './faults.ts';
 import { whileConverging } from './patience.ts';
 import { askAll, cycle, deletion, update, updates } from './requests.ts';
@@ -99,7 +99,7 @@ export const roundsStorm = ({ exchanges, sites: size, seeds, ...naming }: Rounds
   partC.storm({
     ...naming,
     properties: [...databaseRules, ...rumourRules],
-    features: [...exchanges, 'world cycles', 'blind', 'coin'],
+    features: [...exchanges, 'world cycles', 'blind', 'coin', ...endsOfK],
     seeds,
     world(draw) {
       const nodes = crowd(draw, ...size);
@@ -170,8 +170,13 @@ export function whileAway(away: number): Scenario {
   });
 }
 
+interface CertificateStorm extends Pick<Crowd, 'id' | 'sites' | 'seeds'> {
+  /** The rare features, which only a storm with more seeds draws. */
+  readonly features?: readonly string[];
+}
+
 /** The same keys are updated, deleted and updated again. All copies are reconciled within τ₁. */
-export function certificateStorm({ id, sites: [from, to], seeds }: Pick<Crowd, 'id' | 'sites' | 'seeds'>): Storm {
+export function certificateStorm({ id, sites: [from, to], seeds, features = [] }: CertificateStorm): Storm {
   return partD.storm({
     id,
     title:
@@ -187,7 +192,7 @@ export function certificateStorm({ id, sites: [from, to], seeds }: Pick<Crowd, '
       accurateReports,
       equalSums,
     ],
-    features: [...exchangeForms, 'timer cycles', 'retention sites'],
+    features: [...exchangeForms, 'timer cycles', 'retention sites', 'most retention sites', ...features],
     seeds,
     world(draw) {
       const nodes = crowd(draw, from, to);

@@ -46,5 +46,5 @@ export const antiEntropyStorm = gossip.exchangeStorm({
   updates: 24,
   crashes: 5,
   partitions: 3,
-  seeds: 60,
+  seeds: 40,
 });

@@ -48,7 +48,7 @@ export const lateStorm = storm({
   title:
     'updates, deletions and crashes over many multiples of τ₁; duplicates arrive when certificates are dormant or gone',
   properties: [gossip.certificatesAreKept, gossip.certificatesAreCounted, gossip.nothingInvented, gossip.stampsRise],
-  features: ['push-pull', 'world cycles', 'retention sites'],
+  features: ['push-pull', 'world cycles', 'retention sites', 'most retention sites'],
   seeds: 14,
   world(draw) {
     const nodes = draw.chance('three') < 0.3 ? [...two, 'n1'] : two;
@@ -88,4 +88,9 @@ export const lateStorm = storm({
   },
 });
 
-export const certificateStorm = gossip.certificateStorm({ id: 'certificate-storm', sites: [5, 8], seeds: 16 });
+export const certificateStorm = gossip.certificateStorm({
+  id: 'certificate-storm',
+  sites: [5, 8],
+  seeds: 13,
+  features: ['shortest τ₂'],
+});

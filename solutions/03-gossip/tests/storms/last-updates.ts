@@ -40,7 +40,7 @@ function stormOf({ tests, id, properties, backup }: LastUpdates) {
     id,
     title: 'crashes or further updates interrupt one exchange twice; old messages return; then nothing is updated',
     properties: [...gossip.databaseRules.map(unscored), ...properties],
-    features: [...gossip.exchangeForms, 'timer cycles', ...(backup ? ['blind', 'anti-entropy'] : [])],
+    features: [...gossip.exchangeForms, 'timer cycles', ...(backup ? ['blind', 'anti-entropy', 'smallest k'] : [])],
     seeds: 8,
     world(draw) {
       const options = { ...backup, exchange: draw.pick(gossip.exchangeForms, 'exchange'), cycles: 'timer', period };

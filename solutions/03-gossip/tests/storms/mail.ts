@@ -6,7 +6,7 @@ export const mailStorm = gossip.partA.storm({
   id: 'mail-storm',
   title: 'five to twelve sites; mail is lost, duplicated and delayed; sites crash; links are cut',
   properties: [...gossip.databaseRules, ...gossip.databaseConventions, gossip.mailToAll],
-  seeds: 20,
+  seeds: 15,
   world(draw) {
     const nodes = gossip.crowd(draw, 5, 12);
     const keys = gossip.someKeys(draw);

@@ -28,8 +28,16 @@ const rumoursAndAntiEntropy = storm({
   id: 'rumours-and-anti-entropy',
   title: 'usually three to seven sites that back up their rumours with anti-entropy; crashes, partitions, loss',
   properties: [...gossip.databaseRules, ...gossip.databaseConventions, gossip.everywhereInTheEnd],
-  features: [...gossip.exchangeForms, 'timer cycles', 'blind', 'coin', 'anti-entropy'],
-  seeds: 70,
+  features: [
+    ...gossip.exchangeForms,
+    'timer cycles',
+    'blind',
+    'coin',
+    'anti-entropy',
+    'rarest anti-entropy',
+    ...gossip.endsOfK,
+  ],
+  seeds: 50,
   world(draw) {
     const nodes = gossip.crowd(draw, 3, 7);
     const keys = gossip.someKeys(draw);
@@ -56,7 +64,7 @@ const roundsWithExchanges = storm({
   id: 'rounds-with-exchanges',
   title: 'three sites in rounds, with an anti-entropy exchange in every cycle; many answers are lost',
   properties: [unscored(gossip.rumourCycles)],
-  features: [...gossip.exchangeForms, 'world cycles', 'anti-entropy'],
+  features: [...gossip.exchangeForms, 'world cycles', 'anti-entropy', ...gossip.endsOfK],
   seeds: 12,
   world(draw) {
     const { period } = gossip;

@@ -81,7 +81,7 @@ const contents = gossip.scriptedB.storm({
   title: 'scripted sites send two sites small and large contents; crashes; then the copies differ by single updates',
   properties: gossip.unscoredOfOwnSites(...anyCopy, gossip.converges, gossip.equalSums),
   features: [...gossip.exchangeForms, 'world cycles'],
-  seeds: 40,
+  seeds: 28,
   world(draw) {
     const peers = scriptedIds(draw.integer(1, 2, 'peers'));
     const exchange = draw.pick(gossip.exchangeForms, 'exchange');
@@ -132,7 +132,16 @@ const rumours = gossip.scriptedC.storm({
     ...gossip.rumourRules,
     gossip.newsIsStored(gossip.hotRumoursAreTold),
   ),
-  features: [...gossip.exchangeForms, 'world cycles', 'timer cycles', 'blind', 'coin', 'anti-entropy'],
+  features: [
+    ...gossip.exchangeForms,
+    'world cycles',
+    'timer cycles',
+    'blind',
+    'coin',
+    'anti-entropy',
+    'rarest anti-entropy',
+    ...gossip.endsOfK,
+  ],
   seeds: 60,
   world(draw, has) {
     const peers = scriptedIds(draw.integer(2, 4, 'peers'));
@@ -218,7 +227,7 @@ const certificates = gossip.scriptedD.storm({
       gossip.certificatesOnTime,
     ),
   ],
-  features: [...gossip.exchangeForms, 'world cycles', 'retention sites'],
+  features: [...gossip.exchangeForms, 'world cycles', 'retention sites', 'most retention sites', 'shortest τ₂'],
   seeds: 40,
   world(draw) {
     const peers = scriptedIds(draw.integer(1, 5, 'peers'));

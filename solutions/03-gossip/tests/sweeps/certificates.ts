@@ -1,8 +1,9 @@
 /** Lab 03 D, hidden: what can happen to one certificate at each age. Times are in ms. */
 
-import { conditions, endsOf, type NodeId, type Substitutes, sequencesOf, times } from '#course';
+import { conditions, endsOf, filters, type NodeId, type Substitutes, sequencesOf, times } from '#course';
 import * as gossip from '#lab/03-gossip';
-import { deletes, exchanges, inTurn, restarts, steadily, two, updates, waits, withParts } from './steps.ts';
+import { two } from '../scenarios/reconciled.ts';
+import { deletes, exchanges, inTurn, restarts, type Step, steadily, updates, waits, withParts } from './steps.ts';
 
 const { promises } = gossip;
 
@@ -15,7 +16,7 @@ const deletedAt = 4 * gap;
 const turns = (start: number, count: number): gossip.Requests =>
   times(count, (i) => gossip.cycle(start + i * gap, two[(i + 1) % 2] ?? '', start + i));
 
-/** Both sites have x when one deletes it. Its value is empty, which makes it the item that is most like a certificate. */
+/** Both sites have x when one deletes it. Its value is empty, so it is easily mistaken for a certificate. */
 const opening = (deleter: NodeId, substitutes: Substitutes): gossip.Requests => [
   gossip.update(1, 'n2', 'x', substitutes.unusual('value', '', 'v1'), 'u1'),
   ...turns(gap, 2),
@@ -43,6 +44,12 @@ function observations(last: number, lifetimes: gossip.Lifetimes) {
 const short = { tau1: 500, tau2: 600 };
 const wait = waits(700);
 
+/** The rules know a certificate's activation and retention sites only once it has been sent. */
+const lostExchange: Step = {
+  name: 'n2 starts an exchange whose contents are lost',
+  at: (at) => ({ ...exchanges('n2').at(at), filters: [filters.drop({ type: 'contents', window: [at, at + gap] })] }),
+};
+
 export const certificateSequences = gossip.partD.sweep({
   id: 'certificate-sequences',
   title:
@@ -52,9 +59,11 @@ export const certificateSequences = gossip.partD.sweep({
     retention: endsOf(promises.retention),
     steps: sequencesOf([wait, ...two.map(exchanges), restarts('n2'), updates('n2', 'x'), deletes('n10', 'x')], 1, 3),
   },
+  // Without retention sites, a certificate has only two states.
+  skips: ({ retention, steps }) => retention === 0 && steps.length > 2,
   world({ retention, steps }, substitutes) {
     const lifetimes = { ...short, retention };
-    const { parts, end } = inTurn([...steps, wait], deletedAt + gap, gap);
+    const { parts, end } = inTurn([lostExchange, ...steps, wait], deletedAt + gap, gap);
     const { gets, ...plan } = observations(end + 2 * gap, lifetimes);
     const requests = [...opening('n2', substitutes), ...turns(end, 2), ...gets];
     // In push, a site can awaken its certificate without the other learning of it.
@@ -93,23 +102,32 @@ export const returningCopies = gossip.partD.sweep({
   },
 });
 
+const steadyExchanges = two.map((site) =>
+  steadily(`${site} starts an exchange`, gap, (nth) => gossip.cycle(0, site, 1000 + nth)),
+);
+
 export const lastingCertificates = gossip.partD.sweep({
   id: 'lasting-certificates',
   title: 'a certificate must expire while its site is idle, or never rests',
   properties,
   dimensions: {
+    exchange: ['push', 'pull'],
+    cycles: ['world', 'timer'],
     retention: endsOf(promises.retention),
     condition: [
       conditions.idle,
       steadily('n2 updates y', gap, (nth) => gossip.update(0, 'n2', 'y', `v${nth}`, `y${nth}`)),
-      ...two.map((site) => steadily(`${site} starts an exchange`, gap, (nth) => gossip.cycle(0, site, 1000 + nth))),
+      ...steadyExchanges,
     ],
   },
-  world({ retention, condition }, substitutes) {
+  skips: ({ cycles, condition }) => cycles === 'timer' && steadyExchanges.some((it) => it === condition),
+  world({ exchange, cycles, retention, condition }, substitutes) {
     const lifetimes = { tau1: promises.tau1.from, tau2: promises.tau2.from, retention };
     const { gets, ...plan } = observations(deletedAt, lifetimes);
-    const requests = [...opening('n2', substitutes), ...turns(deletedAt + gap, 2), ...gets];
-    const world = gossip.calm(two, { exchange: 'push-pull', ...lifetimes }, { network, ...plan }, requests);
+    const requests = [...opening('n2', substitutes), ...turns(deletedAt + gap, 2), ...gets].filter(
+      ({ request }) => cycles === 'world' || Object(request).type !== 'cycle',
+    );
+    const world = gossip.calm(two, { exchange, cycles, period: gap, ...lifetimes }, { network, ...plan }, requests);
     return withParts(world, condition.during(deletedAt + 3 * gap, plan.until));
   },
 });

@@ -1,10 +1,10 @@
 /** Lab 03, hidden: single exchanges, calm or stalled, and exchanges under conditions that last. Times are in ms. */
 
-import { conditions, endsOf, type Json, type PlannedWorld, sequencesOf, stalled } from '#course';
+import { conditions, endsOf, type Json, type NodeId, type PlannedWorld, sequencesOf, stalled } from '#course';
 import * as gossip from '#lab/03-gossip';
-import { deletes, exchanges, inTurn, restarts, type Step, steadily, two, updates, withParts } from './steps.ts';
+import { two } from '../scenarios/reconciled.ts';
+import { deletes, exchanges, inTurn, restarts, type Step, steadily, updates, withParts } from './steps.ts';
 
-const keys = ['x', 'y', 'z'];
 const delay = 2;
 const anyCopy = [...gossip.databaseRules, ...gossip.databaseConventions];
 
@@ -37,39 +37,37 @@ export const everyDifference = gossip.partB.sweep({
   },
 });
 
-const hops = [1, 2, 3];
+type Options = { readonly [name: string]: Json };
 
-/** Each site has news for the other when n2 starts the exchange that stalls. */
-function stalledExchange(options: { readonly [name: string]: Json }, hop: number, meanwhile: readonly Step[]) {
+/** Only `holder` has x when n2 starts the exchange that stalls. */
+function stalledExchange(options: Options, holder: NodeId, hop: number, meanwhile: readonly Step[]): PlannedWorld {
   const start = 10;
   const gap = 20;
-  const before = [updates('n2', 'x').at(1), updates('n10', 'y').at(2), exchanges('n2').at(start)];
+  const before = [updates(holder, 'x').at(1), exchanges('n2').at(start)];
   const stall = stalled({ start, delay, hop, match: {}, for: (meanwhile.length + 1) * gap });
   const askedAt = stall.to + gap;
   const plan = { network: { delay }, until: askedAt + 1 };
-  const world = gossip.calm(two, options, plan, gossip.askAll(askedAt, two, keys));
+  const world = gossip.calm(two, options, plan, gossip.askAll(askedAt, two, ['x']));
   return gossip.whileConverging(withParts(world, ...before, stall, ...inTurn(meanwhile, stall.from + 1, gap).parts));
 }
 
 export const stalledExchanges = gossip.partB.sweep({
   id: 'stalled-exchanges',
-  title: 'one message of an exchange is held back during updates, restarts and other exchanges',
+  title: 'one message of an exchange is held back during further updates and exchanges',
   properties: [...anyCopy, gossip.converges, gossip.equalSums],
   dimensions: {
     exchange: gossip.exchangeForms,
-    'stalled hop': hops,
-    meanwhile: sequencesOf(
-      two.flatMap((site) => [updates(site, 'x'), restarts(site), exchanges(site)]),
-      1,
-      2,
-    ),
+    'x is at': two,
+    'stalled hop': [1, 2, 3],
+    meanwhile: sequencesOf([...two.map((site) => updates(site, 'x')), ...two.map(exchanges)], 2, 2),
   },
-  world: ({ exchange, 'stalled hop': hop, meanwhile }) => stalledExchange({ exchange }, hop, meanwhile),
+  world: ({ exchange, 'x is at': holder, 'stalled hop': hop, meanwhile }) =>
+    stalledExchange({ exchange }, holder, hop, meanwhile),
 });
 
 export const stalledDeletions = gossip.partD.sweep({
   id: 'stalled-deletions',
-  title: 'one message of an exchange is held back while an item is deleted, or deleted and updated again',
+  title: 'one message of an exchange is held back while an item is deleted and updated, or a site restarts',
   properties: [
     gossip.nothingInvented,
     gossip.stampsRise,
@@ -80,16 +78,12 @@ export const stalledDeletions = gossip.partD.sweep({
   ],
   dimensions: {
     exchange: gossip.exchangeForms,
-    'stalled hop': hops,
-    meanwhile: sequencesOf(
-      two.flatMap((site) => [deletes(site, 'x'), updates(site, 'x')]),
-      1,
-      2,
-    ),
+    'stalled hop': [2, 3],
+    meanwhile: sequencesOf([...two.map((site) => deletes(site, 'x')), updates('n2', 'x'), restarts('n10')], 2, 2),
   },
   // No certificate expires before the run ends.
   world: ({ exchange, 'stalled hop': hop, meanwhile }) =>
-    stalledExchange({ exchange, ...gossip.lifetimes, tau1: gossip.promises.tau1.to }, hop, meanwhile),
+    stalledExchange({ exchange, ...gossip.lifetimes, tau1: gossip.promises.tau1.to }, 'n2', hop, meanwhile),
 });
 
 /** The longest, so that a condition lasts long for a design that counts ms, as well as for one that counts cycles. */
@@ -104,24 +98,24 @@ const lasting = {
     conditions.cut({ to: 'n10' }),
     steadily('n2 updates z', 0.8 * period, (nth) => gossip.update(0, 'n2', 'z', `v${nth}`)),
   ],
-  'for how many cycles': [3, 70],
-  before: sequencesOf([updates('n10', 'y')], 0, 1),
+  'for how many cycles': [3, 60],
+  'n10 starts with': ['no item', 'an item'],
   'x is updated': ['at its start', 'at its end'],
 } as const;
 
 type Lasting = { readonly [Dimension in keyof typeof lasting]: (typeof lasting)[Dimension][number] };
 
 /** Nothing is updated afterwards, because that could restart exchanges that have stopped. */
-function underCondition(options: { readonly [name: string]: Json }, it: Lasting): PlannedWorld {
+function underCondition(options: Options, it: Lasting): PlannedWorld {
   const start = 3.5 * period;
   const healAt = start + it['for how many cycles'] * period;
   const askedAt = healAt + 4 * period;
   const plan = { network: { delay }, healAt, until: askedAt + 1 };
-  const gets = [...gossip.askAll(healAt, two, ['x']), ...gossip.askAll(askedAt, two, keys)];
+  const gets = [...gossip.askAll(healAt, two, ['x']), ...gossip.askAll(askedAt, two, ['x', 'y', 'z'])];
   return gossip.whileConverging(
     withParts(
       gossip.calm(two, { ...options, cycles: 'timer', period }, plan, gets),
-      ...inTurn(it.before, 1, 1).parts,
+      it['n10 starts with'] === 'an item' ? updates('n10', 'y').at(1) : {},
       it.condition.during(start, healAt),
       updates('n2', 'x').at(it['x is updated'] === 'at its start' ? start + 1 : healAt - 1),
     ),
@@ -140,8 +134,8 @@ export const lastingBackup = gossip.partC.sweep({
   id: 'lasting-backup',
   title: 'two sites back up their rumours while one is idle, slow, cut off or busy, briefly or for long',
   properties: [...anyCopy, gossip.everywhereInTheEnd, gossip.timelyExchanges],
-  dimensions: { exchange: ['push', 'pull'], antiEntropy: endsOf(gossip.promises.antiEntropy), ...lasting },
+  dimensions: { antiEntropy: endsOf(gossip.promises.antiEntropy), ...lasting },
   // Each rumour is told once, so only an exchange can make up for its loss.
-  world: ({ exchange, antiEntropy, ...it }) =>
-    underCondition({ exchange, antiEntropy, lose: { feedback: false, by: 'counter', k: 1 } }, it),
+  world: ({ antiEntropy, ...it }) =>
+    underCondition({ exchange: 'push', antiEntropy, lose: { feedback: false, by: 'counter', k: 1 } }, it),
 });

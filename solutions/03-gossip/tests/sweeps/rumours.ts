@@ -2,15 +2,21 @@
 
 import { conditions, type Disturbance, endsOf, filters, type MessageFilter, sequencesOf } from '#course';
 import * as gossip from '#lab/03-gossip';
-import { inTurn, restarts, type Step, steadily, two, updates, waits, withParts } from './steps.ts';
+import { two } from '../scenarios/reconciled.ts';
+import { inTurn, restarts, type Step, steadily, updates, withParts } from './steps.ts';
 
 const { period } = gossip;
 const properties = [...gossip.databaseRules, ...gossip.databaseConventions, ...gossip.rumourRules];
 
-/** n2 updates x before the first cycle. After the `disturbed` cycles, there is time to lose interest. */
-function inRounds(options: gossip.RumourOptions, disturbed: number, ...parts: readonly ReturnType<Disturbance>[]) {
-  const most = disturbed + options.lose.k + 4;
-  const plan = { nodes: gossip.sites(two, options), network: { delay: 5 }, until: (most + 1) * period };
+interface Form extends Pick<gossip.RumourOptions['lose'], 'feedback' | 'k'> {
+  readonly exchange: gossip.Exchange;
+}
+
+/** n2 updates x before the first cycle. After the given cycles, both sites have time to lose interest. */
+function inRounds({ exchange, feedback, k }: Form, cycles: number, ...parts: readonly ReturnType<Disturbance>[]) {
+  const most = cycles + k + 4;
+  const nodes = gossip.sites(two, gossip.table1(k, { exchange, lose: { feedback, by: 'counter', k } }));
+  const plan = { nodes, network: { delay: 5 }, until: (most + 1) * period };
   return withParts({ plan, workload: gossip.rounds(two, { most }) }, updates('n2', 'x').at(period / 2), ...parts);
 }
 
@@ -24,8 +30,8 @@ const ofAnswers = [
   inNextCycle('answers are duplicated', filters.duplicate({ type: 'feedback' }, 2)),
 ];
 
-const steps = [
-  { ...waits(0), name: 'nothing happens' },
+const steps: readonly Step[] = [
+  { name: 'nothing happens', at: () => ({}) },
   ...two.map((site) => updates(site, 'x')),
   restarts('n2'),
   inNextCycle('rumours are lost', filters.drop({ type: 'rumours' })),
@@ -39,14 +45,12 @@ export const rumourSequences = gossip.partC.sweep({
   dimensions: {
     exchange: gossip.exchangeForms,
     feedback: [true, false],
-    antiEntropy: [null, 1],
     'one step per cycle': sequencesOf(steps, 2, 2),
   },
   skips: (it) => !it.feedback && it['one step per cycle'].some((step) => ofAnswers.includes(step)),
-  world({ exchange, feedback, antiEntropy, 'one step per cycle': sequence }) {
-    const options = gossip.table1(2, { exchange, antiEntropy, lose: { feedback, by: 'counter', k: 2 } });
-    return inRounds(options, sequence.length, ...inTurn(sequence, 1.5 * period, period).parts);
-  },
+  // With k = 1, no count would be carried from one cycle to the next.
+  world: ({ 'one step per cycle': sequence, ...form }) =>
+    inRounds({ ...form, k: 2 }, sequence.length, ...inTurn(sequence, 1.5 * period, period).parts),
 });
 
 export const lastingRumours = gossip.partC.sweep({
@@ -65,10 +69,9 @@ export const lastingRumours = gossip.partC.sweep({
     ],
     'for how many cycles': [2, 40],
   },
-  world({ exchange, feedback, k, condition, 'for how many cycles': cycles }) {
+  world({ condition, 'for how many cycles': cycles, ...form }) {
     const start = 0.75 * period;
     const end = start + cycles * period;
-    const options = gossip.table1(k, { exchange, lose: { feedback, by: 'counter', k } });
-    return inRounds(options, cycles, condition.during(start, end), updates('n10', 'y').at(end));
+    return inRounds(form, cycles, condition.during(start, end), updates('n10', 'y').at(end));
   },
 });

@@ -3,8 +3,6 @@
 import { conditions, crashOf, type Disturbance, disturbed, type NodeId, type PlannedWorld } from '#course';
 import * as gossip from '#lab/03-gossip';
 
-export const two = ['n2', 'n10'] as const;
-
 export interface Step {
   /** For a report. */
   readonly name: string;
