@@ -91,6 +91,6 @@ export const lateStorm = storm({
 export const certificateStorm = gossip.certificateStorm({
   id: 'certificate-storm',
   sites: [5, 8],
-  seeds: 13,
+  seeds: 16,
   features: ['shortest τ₂'],
 });
