@@ -321,7 +321,7 @@ const moves = [
   toNode('restore', { master: asMaster, ownsSlot, hasKey }, [
     {
       when: { ownsSlot: 'yes', hasKey: 'no' },
-      because: 'A key is sent only once all of the source has it, so it arrives before the hand-over, and then stays.',
+      because: 'A key is sent only once its whole shard has it, so it arrives before the hand-over, and then stays.',
     },
   ]),
   toNode('restored', { master: asMaster, ownsSlot, hasKey }, [

@@ -136,7 +136,7 @@ const situations = [
   { name: 'the replica a2', subject: 'a2', before: [], followUps: [noNews, ...flagsInShard, takeover] },
   { name: 'a2, which has just flagged a1', subject: 'a2', before: [flagged('a1').to('a2')], followUps: flagsInShard },
   {
-    name: 'a2, which has had time to stand',
+    name: 'a2, which flagged a1 1.5 periods ago',
     subject: 'a2',
     before: [flagged('a1').to('a2'), timePasses(1.5 * PERIOD)],
     followUps: afterNews,
@@ -163,15 +163,15 @@ const requestsForVotes = redis.partC.sweep({
   properties,
   dimensions: {
     voter: ['b1', 'a2'],
-    'their claims are': [
+    claims: [
       { name: 'outdated', a1: 1, c1: 2 },
       { name: 'current', ...EPOCHS },
       { name: 'newer than its table', a1: 9, c1: 10 },
     ],
-    flagged: ['a1', 'c1'],
+    'flagged master': ['a1', 'c1'],
     'in between': [noNews, restart, takeover, oldClaims],
   },
-  world({ voter, 'their claims are': epochs, flagged: master, 'in between': between }) {
+  world({ voter, claims: epochs, 'flagged master': master, 'in between': between }) {
     const { stands } = newsFor(voter);
     const requests = (epoch: number, rivalEpoch = epoch) => [
       stands('a3', epoch, claimBy('a1', epochs.a1)),
@@ -187,13 +187,13 @@ const requestsForVotes = redis.partC.sweep({
 });
 
 const reportBy = (node: NodeId, [owner, epoch]: [NodeId, number], suspects: NodeId[]) => {
-  const name = `${node}, whose master is ${owner}, suspects ${suspects[0] ?? 'nobody'}`;
+  const name = `${node} (${node === owner ? 'a master' : `a replica of ${owner}`}) suspects ${suspects[0] ?? 'nobody'}`;
   return asks(name, newsFor('b1').says(node, heartbeat(claimBy(owner, epoch), { currentEpoch: 3, suspects })));
 };
 
 const failureReports = redis.partC.sweep({
   id: 'failure-reports',
-  title: 'a master gets reports that are then withdrawn or lose their force, before it suspects that node itself',
+  title: 'a master gets reports, which may be withdrawn or lose their force before it suspects that node itself',
   properties,
   dimensions: {
     reports: sequencesOf(
@@ -244,15 +244,15 @@ const stalledElections = redis.partC.sweep({
   title: 'a replica waits for its last vote, and something changes meanwhile',
   properties,
   dimensions: {
-    ms: [BRIEF, 11 * PERIOD],
+    'stall in ms': [BRIEF, 11 * PERIOD],
     meanwhile: duringElection,
     'it has won before': [false, true],
     'nodeTimeout in periods': endsOf(promises.nodeTimeout),
   },
   // Longer runs cost the most, so they are combined with less.
-  skips: ({ ms, meanwhile, 'it has won before': hasWon, 'nodeTimeout in periods': periods }) =>
+  skips: ({ 'stall in ms': ms, meanwhile, 'it has won before': hasWon, 'nodeTimeout in periods': periods }) =>
     (ms > BRIEF || hasWon || periods > promises.nodeTimeout.from) && meanwhile !== calm,
-  world: ({ ms, meanwhile, 'it has won before': hasWon, 'nodeTimeout in periods': periods }) =>
+  world: ({ 'stall in ms': ms, meanwhile, 'it has won before': hasWon, 'nodeTimeout in periods': periods }) =>
     stalledAnswer({
       nodes: redis.cluster(shards, { slots, nodeTimeout: periods * PERIOD }),
       subject: 'a2',

@@ -57,7 +57,7 @@ function worldOf({ nodes, server, condition, start, length, patience = redis.IN_
 }
 
 const replicas = redis.partA.sweep({
-  id: 'troubled-replicas',
+  id: 'replica-outages',
   title: 'a master needs both replicas, and one is cut off, paused or down, perhaps while a server is slow',
   properties: allRulesOf('A'),
   dimensions: {
@@ -106,7 +106,7 @@ const slowFailovers = redis.partB.sweep({
 const masterOutages = outagesOf('a1');
 
 const cluster = redis.partC.sweep({
-  id: 'troubled-shard',
+  id: 'master-outages',
   title: "a cluster's master is cut off, paused or down, perhaps while its replica or a voter is slow",
   properties: allRulesOf('C'),
   dimensions: {

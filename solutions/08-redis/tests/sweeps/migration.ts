@@ -30,8 +30,8 @@ interface Moving {
 const DEATH = 2.5;
 
 /**
- * Clients write two keys before the move. In each period of it, one of them reads a key, overwrites one, writes a new
- * one, or uses `asking` for a slot that does not move. They ask c1, which never dies, for the way.
+ * Clients write two keys before the move. During it, they read a key, overwrite one and write a new one, always asking
+ * c1 first, which never dies. They also use `asking` for a slot that does not move.
  */
 function commandsFor(slot: number, owner: NodeId, start: number, duration: number) {
   const first = times(2, (i) => ({ at: start - 0.2, node: owner, request: redis.set(i, keyOf(slot, i)) }));
@@ -114,9 +114,12 @@ const stalledMoves = redis.partD.sweep({
   id: 'stalled-moves',
   title: 'one step of a move stalls, and a master may be replaced meanwhile',
   properties: allRulesOf('D'),
-  dimensions: { 'held back': stalls, dies: [null, 'a1', 'b1'] },
-  skips: ({ 'held back': { deaths = ['a1', 'b1'] }, dies }) => !deaths.includes(dies),
-  world: ({ 'held back': { matches, sizes = [2, 2, 1], nodeTimeout = promises.nodeTimeout.from }, dies }) =>
+  dimensions: { 'held back': stalls, 'master that dies': [null, 'a1', 'b1'] },
+  skips: ({ 'held back': { deaths = ['a1', 'b1'] }, 'master that dies': dies }) => !deaths.includes(dies),
+  world: ({
+    'held back': { matches, sizes = [2, 2, 1], nodeTimeout = promises.nodeTimeout.from },
+    'master that dies': dies,
+  }) =>
     worldOf({
       sizes,
       moves: [moveOf(0, 1)],
@@ -173,7 +176,7 @@ const lateMessages = redis.partD.sweep({
       asks('handOver', says('a1', { type: 'handOver', slot: 3 })),
     ],
     // Slot 0 moves from a to b, and a1 then needs a new epoch for the slot that it has left.
-    'in each of two rounds': sequencesOf(
+    'claims that arrive twice': sequencesOf(
       [
         claims('a2', { owner: 'a1', epoch: 1, slots: [0, 6] }),
         claims('b1', { owner: 'b1', epoch: 6, slots: [0, 1, 2, 4] }),
@@ -183,7 +186,7 @@ const lateMessages = redis.partD.sweep({
       2,
     ),
   },
-  world: ({ 'old message': old, 'in each of two rounds': round }) =>
+  world: ({ 'old message': old, 'claims that arrive twice': round }) =>
     playedSteps(redis.clusterOf([2, 1, 2]), 'c1', [afterTheMoves, old, ...round, ...round], { gap: 5, tail: 0 }),
 });
 

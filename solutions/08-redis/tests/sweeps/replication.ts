@@ -66,13 +66,13 @@ const WRITES = 3;
 
 const laggingReplicas = redis.partA.sweep({
   id: 'lagging-replicas',
-  title: 'both replicas miss the last few writes, b is promoted, and c follows it a little later',
+  title: 'the replicas may miss the last few writes, b is promoted, and c follows it a little later',
   properties: allRulesOf('A'),
   dimensions: {
     'writes that b misses': [0, 1, 2],
     'writes that c misses': [0, 1, 2],
     'b catches up': [false, true],
-    'ms until the promotion': [1.1 * PERIOD, 30 * PERIOD],
+    'ms until the promotion': [110, 3000],
     backlog: [1, 150],
   },
   // A long wait matters only if b could then continue c's history.
@@ -103,9 +103,9 @@ const oldAnswers = redis.partA.sweep({
   title: "a replica's earlier resynchronisations all arrive again after a restart or an order",
   properties: allRulesOf('A'),
   dimensions: {
-    first: [nothing, restarts('b')],
+    'first at b': [nothing, restarts('b')],
     'its first snapshot arrives again': [false, true],
-    then: [nothing, order('b', 'c'), order('b', null)],
+    'then at b': [nothing, order('b', 'c'), order('b', null)],
     'at the master': [nothing, writesTo('a'), restarts('a'), order('a', 'c')],
     // The backlog has room for one entry.
     'writes that b misses': [
@@ -114,8 +114,8 @@ const oldAnswers = redis.partA.sweep({
     ],
   },
   // Only a replica that has lost its data can use that snapshot.
-  skips: (it) => it.first === nothing && it['its first snapshot arrives again'],
-  world({ first, 'its first snapshot arrives again': isReplayed, then, 'at the master': atMaster, ...it }) {
+  skips: (it) => it['first at b'] === nothing && it['its first snapshot arrives again'],
+  world({ 'its first snapshot arrives again': isReplayed, ...it }) {
     const again = (notBefore: number) => ({ kind: 'duplicate', copies: 1, spread: 0, notBefore }) as const;
     const resyncs = { to: 'b', type: ['partialResync', 'fullResync'] };
     const misses = (count: number) => [
@@ -131,10 +131,11 @@ const oldAnswers = redis.partA.sweep({
       fromNowOn(resyncs, again(REPLAY.others)),
       ...it['writes that b misses'].flatMap(misses),
       fromNowOn(copiesTo('b'), lost),
-      first,
+      it['first at b'],
     ];
     const untilReplay = timePasses(REPLAY.first + 0.1 * PERIOD - inTurn(before, 0, 0.1 * PERIOD).end);
-    return worldOf(threeServers(1), [...before, untilReplay, then, atMaster, timePasses(0.5 * PERIOD)]);
+    const after = [it['then at b'], it['at the master'], timePasses(0.5 * PERIOD)];
+    return worldOf(threeServers(1), [...before, untilReplay, ...after]);
   },
 });
 
@@ -149,7 +150,7 @@ const takeovers = redis.partC.sweep({
     'a new master can resynchronise the others': [true, false],
   },
   skips({ changes, 'a new master can resynchronise the others': canResynchronise }) {
-    // A master may ignore the command, and one way to end a restart is enough.
+    // A master may ignore the command, and a restart is combined with only one kind of network.
     const names = changes.map(({ name }) => name);
     return names[0] === 'a1 takes over' || (canResynchronise && names.includes('a1 restarts'));
   },

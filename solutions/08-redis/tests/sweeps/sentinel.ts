@@ -101,17 +101,17 @@ const stalledFailovers = redis.partB.sweep({
   properties,
   dimensions: {
     stage: stages,
-    ms: [BRIEF, 3.5 * PERIOD, 12 * PERIOD],
+    'stall in ms': [BRIEF, 3.5 * PERIOD, 12 * PERIOD],
     meanwhile: [...upsetsOf('s1'), ...ofServers, ...rivalries, ...ofSentinels],
     options: limits,
   },
-  skips({ ms, meanwhile, options }) {
+  skips({ 'stall in ms': ms, meanwhile, options }) {
     // Long waits cost the most, so they are combined with less.
     if (options.quorum === 3) return ms > BRIEF || !ofSentinels.includes(meanwhile);
     if (ofSentinels.includes(meanwhile)) return ms > BRIEF;
     return ms > 3.5 * PERIOD && meanwhile.news !== undefined;
   },
-  world: ({ stage: stalls, ms, meanwhile, options: { name: _, ...options } }) =>
+  world: ({ stage: stalls, 'stall in ms': ms, meanwhile, options: { name: _, ...options } }) =>
     stalledAnswer({
       nodes: nodesWith(3, options),
       subject: 's1',
@@ -142,8 +142,8 @@ const outdatedMessages = redis.partB.sweep({
   id: 'outdated-messages',
   title: 'messages about earlier masters reach a sentinel at each stage of its failover',
   properties,
-  dimensions: { stage: stages, also: [calm, ...ofServers, laterEpoch] },
-  world: ({ stage: stalls, also }) =>
+  dimensions: { stage: stages, meanwhile: [calm, ...ofServers, laterEpoch] },
+  world: ({ stage: stalls, meanwhile }) =>
     stalledAnswer({
       nodes: nodesWith(3, {}),
       subject: 's1',
@@ -151,7 +151,7 @@ const outdatedMessages = redis.partB.sweep({
       answer: answering(['s2']),
       stalls,
       duration: BRIEF,
-      meanwhile: { ...also, news: (epoch) => [...outdated(epoch), ...(also.news?.(epoch) ?? [])] },
+      meanwhile: { ...meanwhile, news: (epoch) => [...outdated(epoch), ...(meanwhile.news?.(epoch) ?? [])] },
     }),
 });
 
@@ -159,11 +159,11 @@ const quorums = redis.partB.sweep({
   id: 'quorums',
   title: 'a master is silent, and so are some of the other sentinels',
   properties,
-  dimensions: { sentinels: [2, 3, 4, 5], quorum: [1, 2, 3, 4, 5], silent: [0, 1, 2, 3] },
+  dimensions: { sentinels: [2, 3, 4, 5], quorum: [1, 2, 3, 4, 5], 'silent sentinels': [0, 1, 2, 3] },
   // s2 always answers. If several sentinels are missing for the quorum, the case is like that with only one missing.
-  skips: ({ sentinels, quorum, silent }) =>
+  skips: ({ sentinels, quorum, 'silent sentinels': silent }) =>
     sentinels - silent < 2 || quorum > sentinels || quorum > sentinels - silent + 1,
-  world: ({ sentinels, quorum, silent }) =>
+  world: ({ sentinels, quorum, 'silent sentinels': silent }) =>
     stalledAnswer({
       nodes: nodesWith(sentinels, { quorum }),
       subject: 's1',
