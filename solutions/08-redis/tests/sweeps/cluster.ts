@@ -157,6 +157,14 @@ const claims = redis.partC.sweep({
     worldOf(subject, [history(subject), ...before, news.to(subject), then.to(subject)], PERIOD),
 });
 
+/** `oldClaims` would not do here: a replica that has known a later claim never stands with one of these. */
+const firstClaims = told('the first claims arrive again', ({ says, update }) => [
+  update('a1', 1),
+  says('a3', heartbeat(claimBy('a1', 1))),
+  update('c1', 2),
+  says('c2', heartbeat(claimBy('c1', 2))),
+]);
+
 const requestsForVotes = redis.partC.sweep({
   id: 'requests-for-votes',
   title: 'two replicas ask for votes in an old, the current and a new epoch, and only one master is flagged',
@@ -169,7 +177,7 @@ const requestsForVotes = redis.partC.sweep({
       { name: 'newer than its table', a1: 9, c1: 10 },
     ],
     'flagged master': ['a1', 'c1'],
-    'in between': [noNews, restart, takeover, oldClaims],
+    'in between': [noNews, restart, takeover, firstClaims],
   },
   world({ voter, claims: epochs, 'flagged master': master, 'in between': between }) {
     const { stands } = newsFor(voter);

@@ -3,7 +3,7 @@ import type { MessageFilter, MessageMatch, NodeId } from '#course';
 import { crashOf, disturbed, filters, sequencesOf, times } from '#course';
 import * as redis from '#lab/08-redis';
 import type { Claim } from '../../../../labs/08-redis/messages.ts';
-import { allRulesOf, asks, convergingPlan, heartbeat, playedSteps, talkingTo } from './common.ts';
+import { allRulesOf, asks, convergingPlan, heartbeat, playedSteps, type Step, talkingTo } from './common.ts';
 
 const { promises, PERIOD, SLOTS, keyOf } = redis;
 
@@ -155,14 +155,23 @@ const twoMoves = redis.partD.sweep({
 
 const { says } = talkingTo('c1');
 
-const claims = (sender: NodeId, claim: Claim) =>
-  asks(`${claim.owner} claims ${claim.slots.join(', ')} in epoch ${claim.epoch}`, says(sender, heartbeat(claim)));
+/** The `currentEpoch` after the first two moves. */
+const EPOCH = 6;
 
-/** c2 has replaced c1 and finished its moves: slot 3 came from shard a, and slot 2 went to shard b. */
+const announces = (sender: NodeId, claim: Claim) =>
+  says(sender, heartbeat(claim, { currentEpoch: Math.max(claim.epoch, EPOCH) }));
+
+/** Part D allows no late heartbeats, so these follow each other closely enough to cross on a healthy network. */
+const claims = (sender: NodeId, claim: Claim): Step => ({
+  ...asks(`${claim.owner} claims [${claim.slots.join(', ')}] in epoch ${claim.epoch}`, announces(sender, claim)),
+  takes: 0.5,
+});
+
+/** c2 has replaced c1 in epoch 4 and finished its moves: slot 3 came from shard a, and slot 2 went to shard b. */
 const afterTheMoves = asks(
   'the moves have ended',
-  says('c2', heartbeat({ owner: 'c2', epoch: 4, slots: [3, 5] }, { currentEpoch: 5 })),
-  says('b1', heartbeat({ owner: 'b1', epoch: 5, slots: [1, 2, 4] })),
+  announces('c2', { owner: 'c2', epoch: 5, slots: [3, 5] }),
+  announces('b1', { owner: 'b1', epoch: EPOCH, slots: [1, 2, 4] }),
 );
 
 const lateMessages = redis.partD.sweep({
@@ -175,19 +184,19 @@ const lateMessages = redis.partD.sweep({
       asks('restored', says('b1', { type: 'restored', key: keyOf(2) })),
       asks('handOver', says('a1', { type: 'handOver', slot: 3 })),
     ],
-    // Slot 0 moves from a to b, and a1 then needs a new epoch for the slot that it has left.
+    // Slot 0 moves from a to b, and a1 then takes a new epoch for its last slot, as it may on a `takeover`.
     'claims that arrive twice': sequencesOf(
       [
         claims('a2', { owner: 'a1', epoch: 1, slots: [0, 6] }),
-        claims('b1', { owner: 'b1', epoch: 6, slots: [0, 1, 2, 4] }),
-        claims('a1', { owner: 'a1', epoch: 7, slots: [6] }),
+        claims('b1', { owner: 'b1', epoch: EPOCH + 1, slots: [0, 1, 2, 4] }),
+        claims('a1', { owner: 'a1', epoch: EPOCH + 2, slots: [6] }),
       ],
       2,
       2,
     ),
   },
   world: ({ 'old message': old, 'claims that arrive twice': round }) =>
-    playedSteps(redis.clusterOf([2, 1, 2]), 'c1', [afterTheMoves, old, ...round, ...round], { gap: 5, tail: 0 }),
+    playedSteps(redis.clusterOf([2, 1, 2]), 'c1', [afterTheMoves, old, ...round, ...round], { gap: 5, tail: 5 }),
 });
 
 export const migrationSweeps = [stalledMoves, twoMoves, lateMessages];

@@ -35,7 +35,8 @@ const opinion = (peer: NodeId, isDown: boolean, master = 'a') => says(peer, { ty
 
 /** Earlier failovers have chosen b, c, and a again. Now a is silent. */
 const CONFIG_EPOCH = 3;
-const opening = [hello('a', CONFIG_EPOCH, FIRST_EPOCH), follows('b', 'a'), follows('c', 'a')];
+const replicasAnswer = [follows('b', 'a'), follows('c', 'a')];
+const opening = [hello('a', CONFIG_EPOCH, FIRST_EPOCH), ...replicasAnswer];
 
 /** The replicas obey, and the `helpers` agree and vote, one after another. Every vote is duplicated. */
 const answering =
@@ -59,8 +60,18 @@ const BRIEF = 0.3 * PERIOD;
 
 /** Only as many sentinels answer as the quorum needs, so s1 cannot do without s2. */
 const limits = [
-  { name: 'the shortest timeouts, and a quorum of 2', quorum: 2, downAfter: 2 * PERIOD, failoverTimeout: 5 * PERIOD },
-  { name: 'the longest timeouts, and a quorum of 3', quorum: 3, downAfter: 5 * PERIOD, failoverTimeout: 8 * PERIOD },
+  {
+    name: 'the shortest timeouts, and a quorum of 2 of 3',
+    quorum: 2,
+    downAfter: 2 * PERIOD,
+    failoverTimeout: 5 * PERIOD,
+  },
+  {
+    name: 'the longest timeouts, and a quorum of 3 of 4',
+    quorum: 3,
+    downAfter: 5 * PERIOD,
+    failoverTimeout: 8 * PERIOD,
+  },
 ] as const;
 
 const ofServers: Meanwhile[] = [
@@ -113,7 +124,8 @@ const stalledFailovers = redis.partB.sweep({
   },
   world: ({ stage: stalls, 'stall in ms': ms, meanwhile, options: { name: _, ...options } }) =>
     stalledAnswer({
-      nodes: nodesWith(3, options),
+      // One more than the quorum, or the others could not have completed a failover without s1.
+      nodes: nodesWith(options.quorum + 1, options),
       subject: 's1',
       opening,
       answer: answering(['s2', 's3'].slice(0, options.quorum - 1)),
@@ -167,7 +179,8 @@ const quorums = redis.partB.sweep({
     stalledAnswer({
       nodes: nodesWith(sentinels, { quorum }),
       subject: 's1',
-      opening,
+      // An earlier failover might have needed s1's vote.
+      opening: replicasAnswer,
       answer: answering(['s2', 's3', 's4', 's5'].slice(0, sentinels - silent - 1)),
       stalls: stages[2],
       duration: BRIEF,

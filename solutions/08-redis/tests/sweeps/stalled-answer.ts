@@ -31,7 +31,7 @@ export const upsetsOf = (subject: NodeId): Meanwhile[] => [
 interface StalledAnswer {
   readonly nodes: readonly NodePlan[];
   readonly subject: NodeId;
-  /** What the peers do at the start. It tells the subject of `FIRST_EPOCH`. */
+  /** What the peers do at the start. It may tell the subject of epochs up to `FIRST_EPOCH`. */
   readonly opening: readonly Asked[];
   /** How a peer reacts to a message from the subject. */
   readonly answer: (peer: NodeId, message: Message) => readonly Asked[];
