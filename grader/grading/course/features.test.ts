@@ -65,3 +65,8 @@ test('a storm must have the features that it lists, and no others', () => {
     'no storm or sweep has the feature changes',
   ]);
 });
+
+test('a storm that draws no mixture needs no list', () => {
+  const { world, features: _, ...rest } = storm([]);
+  expect(problemsOf([{ ...rest, world: (draw) => world(draw, () => true) }])).toEqual([]);
+});

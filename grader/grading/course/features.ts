@@ -37,8 +37,9 @@ function hasRestart({ faults = [], healAt, up = 'all' }: WorldPlan): boolean {
   return crashes.some(({ restartAfter, node }) => restartAfter !== undefined || restartsOnHealing(node));
 }
 
-/** `seen`: the features of its worlds. A sweep declares none, because it draws no mixture. */
-function declarationProblems({ id, features: declared = [] }: Storm, seen: ReadonlySet<string>): string[] {
+/** `seen`: the features of its worlds. A storm without a list draws no mixture, and neither does a sweep. */
+function declarationProblems({ id, features: declared }: Storm, seen: ReadonlySet<string>): string[] {
+  if (declared === undefined) return [];
   const unlisted = [...seen].filter((name) => name !== RESTART && !declared.includes(name));
   const unseen = declared.filter((name) => !seen.has(name));
   return [

@@ -131,7 +131,7 @@ export interface Storm extends TestBase {
   readonly properties: readonly AnyProperty[];
   /** Default 500. */
   readonly seeds?: number;
-  /** The names of the lab's features (`features.ts`) that its worlds may have. Default: none. */
+  /** The names of the lab's features (`features.ts`) that its worlds may have. Omit it if `world` ignores `has`. */
   readonly features?: readonly string[];
   /** `has` says which of `features` are in this run's mixture. A storm may ignore it for a feature that it is about. */
   readonly world: (draw: Draw, has: Mixture) => PlannedWorld;

@@ -9,4 +9,4 @@ export { carries, disturbedMove, type Move, operatorAndClients } from './worlds/
 export * from './worlds/nodes.ts';
 export * from './worlds/recovery.ts';
 export * from './worlds/script-words.ts';
-export * from './worlds/storms.ts';
+export { stormOf } from './worlds/storms.ts';

@@ -148,7 +148,7 @@ export const publicTests: readonly Test[] = [
   }),
   ...duties.B,
   ...opinions,
-  redis.stormOf({ part: 'B', id: 'sentinels', seeds: 6, lacks: ['a backlog of 1'] }),
+  redis.stormOf({ part: 'B', id: 'sentinels', seeds: 6 }),
 
   propertyTest({
     id: 'hash-slots',
@@ -187,7 +187,7 @@ export const publicTests: readonly Test[] = [
     ],
   }),
   ...duties.C,
-  redis.stormOf({ part: 'C', id: 'clusters', seeds: 5, lacks: ['a backlog of 1'] }),
+  redis.stormOf({ part: 'C', id: 'clusters', seeds: 5 }),
 
   ...deathsDuringMove.map(({ side, dying, source, target }) =>
     redis.recovery({

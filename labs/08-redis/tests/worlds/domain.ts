@@ -47,6 +47,7 @@ function lengthOf(fault: Fault): number {
   return 'for' in fault ? fault.for : 0;
 }
 
+/** The storms draw these like any other option or fault, and not as a mixture, so they do not list them. */
 export const features: Features<RedisTypes> = {
   'a backlog of 1': withOptions((it) => it.backlog === 1),
   minReplicas: withOptions((it) => (it.minReplicas ?? 0) > 0),

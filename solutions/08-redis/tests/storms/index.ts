@@ -8,14 +8,13 @@ const { judging, idsOf, stormOf } = redis;
 
 const replication = stormOf({ part: 'A', id: 'more-replication', seeds: 56 });
 const sentinels = stormOf({ part: 'B', id: 'more-sentinels', seeds: 10 });
-const clusters = stormOf({ part: 'C', id: 'more-clusters', seeds: 8, lacks: ['minReplicas'] });
+const clusters = stormOf({ part: 'C', id: 'more-clusters', seeds: 8 });
 const moves = stormOf({ part: 'D', id: 'more-moves', seeds: 10 });
 export const oneSentinel = redis.partB.storm({
   id: 'played-sentinels',
   title: 'one sentinel among played servers and sentinels',
   seeds: 120,
   world: playedSentinels,
-  features: [...redis.usualFeatures, ...redis.quorums],
   // A slow sentinel rarely completes a failover in these short runs, so `first-failover` earns the points for that.
   properties: judging('B', ...idsOf('B').filter((id) => id !== 'one-master' && id !== 'failover-in-time')),
 });
@@ -24,7 +23,6 @@ export const oneNode = redis.partC.storm({
   title: 'one master or replica among played nodes',
   seeds: 120,
   world: playedCluster,
-  features: [...redis.usualFeatures, 'a backlog of 1'],
   // A played master has no history that part A's rules could compare with.
   properties: idsOf('C').flatMap((id) => (redis.rules[id].kind === 'always' ? redis.withClauses(id) : [])),
 });
@@ -39,15 +37,14 @@ const replaying = (storm: Storm): Storm => ({
 
 export const oldMessages = [
   stormOf({ part: 'A', id: 'old-streams', seeds: 8 }),
-  stormOf({ part: 'B', id: 'old-failovers', seeds: 3, lacks: ['a backlog of 1'] }),
-  stormOf({ part: 'C', id: 'old-elections', seeds: 3, lacks: ['a backlog of 1'] }),
+  stormOf({ part: 'B', id: 'old-failovers', seeds: 3 }),
+  stormOf({ part: 'C', id: 'old-elections', seeds: 3 }),
 ].map(replaying);
 
 export const disturbedMoves: Storm = {
   ...stormOf({ part: 'D', id: 'disturbed-moves', seeds: 4 }),
   title: 'the source and the target of a move each lose a node, and old messages of the move arrive again',
   world: redis.disturbedMove,
-  features: ['the shortest timeout', 'a long outage'],
 };
 
 /**

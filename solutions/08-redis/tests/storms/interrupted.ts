@@ -85,7 +85,6 @@ export const interruptedStorms = [
     title: 'a master dies, and crashes, pauses and partitions are aimed at the steps of its failover',
     seeds: 16,
     world: interruptedFailover,
-    features: ['the shortest timeout', 'a long outage', ...redis.quorums],
     properties: [...judging('B', 'one-master'), unscored(rules['replicas-converge'])],
   }),
   redis.partC.storm({
@@ -93,7 +92,6 @@ export const interruptedStorms = [
     title: 'a master dies, and crashes, pauses and partitions are aimed at the steps of the election',
     seeds: 16,
     world: interruptedElection,
-    features: ['the shortest timeout', 'a long outage'],
     properties: [...judging('C', 'one-owner'), unscored(rules['replicas-converge'])],
   }),
 ];

@@ -2,7 +2,7 @@
 import { filters, type Storm } from '#course';
 import * as redis from '#lab/08-redis';
 
-const moves = redis.stormOf({ part: 'D', id: 'silent-replicas', seeds: 4, lacks: ['the longest timeout'] });
+const moves = redis.stormOf({ part: 'D', id: 'silent-replicas', seeds: 4 });
 
 export const silentReplicas: Storm = {
   ...moves,
