@@ -80,7 +80,8 @@ export const oneExchangeResolves = typed<ExchangeTypes>().property<Directions>({
       const { exchange, held, nodes, started } = state;
       const told = { key: output.key, value: output.value, stamp: output.stamp };
       (held[node] ?? {})[told.key] = told;
-      if (started === null || receives(exchange, started, node)) return state;
+      // A site's own entry has not travelled, even if the site reports it late or again.
+      if (started === null || receives(exchange, started, node) || told.stamp.site === node) return state;
       // One site sends the entry and the other stores it, so either can be at fault.
       return new Violation(
         { facts: [started.ref, ref], nodes },

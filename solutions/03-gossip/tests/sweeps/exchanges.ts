@@ -23,7 +23,7 @@ const updatesOf = (key: string, { at }: (typeof histories)[number], start: numbe
 
 export const everyDifference = gossip.partB.sweep({
   id: 'every-difference',
-  title: 'two copies differ in one or two keys, in every way, and one site starts a single exchange',
+  title: 'two copies differ in up to two keys, in every way, and one site starts a single exchange',
   properties: [gossip.oneExchangeResolves],
   dimensions: {
     exchange: gossip.exchangeForms,
@@ -32,8 +32,9 @@ export const everyDifference = gossip.partB.sweep({
     'y is updated by': histories,
   },
   world({ exchange, starter, 'x is updated by': x, 'y is updated by': y }) {
-    const plan = { network: { delay }, requests: [...updatesOf('x', x, 0), ...updatesOf('y', y, 10)], until: 160 };
-    return gossip.calm(two, { exchange }, plan, [gossip.cycle(50, starter, 1), ...gossip.askAll(150, two, ['x'])]);
+    // The specification sets no deadline for an exchange, and a design may pace its messages with a timer.
+    const plan = { network: { delay }, requests: [...updatesOf('x', x, 0), ...updatesOf('y', y, 10)], until: 560 };
+    return gossip.calm(two, { exchange }, plan, [gossip.cycle(50, starter, 1), ...gossip.askAll(550, two, ['x'])]);
   },
 });
 
@@ -100,7 +101,7 @@ const lasting = {
   ],
   'for how many cycles': [3, 60],
   'n10 starts with': ['no item', 'an item'],
-  'x is updated': ['at its start', 'at its end'],
+  'x is updated': ['as the condition begins', 'as the condition ends'],
 } as const;
 
 type Lasting = { readonly [Dimension in keyof typeof lasting]: (typeof lasting)[Dimension][number] };
@@ -117,7 +118,7 @@ function underCondition(options: Options, it: Lasting): PlannedWorld {
       gossip.calm(two, { ...options, cycles: 'timer', period }, plan, gets),
       it['n10 starts with'] === 'an item' ? updates('n10', 'y').at(1) : {},
       it.condition.during(start, healAt),
-      updates('n2', 'x').at(it['x is updated'] === 'at its start' ? start + 1 : healAt - 1),
+      updates('n2', 'x').at(it['x is updated'] === 'as the condition begins' ? start + 1 : healAt - 1),
     ),
   );
 }
