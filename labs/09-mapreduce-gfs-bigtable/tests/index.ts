@@ -7,6 +7,7 @@ export * from './rules/gfs.ts';
 export * from './rules/mapreduce.ts';
 export * from './rules/recovery.ts';
 export * from './worlds/bigtable.ts';
+export { promises } from './worlds/domain.ts';
 export * from './worlds/faults.ts';
 export * from './worlds/gfs.ts';
 export * from './worlds/jobs.ts';

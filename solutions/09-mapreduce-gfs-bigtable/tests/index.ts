@@ -8,6 +8,7 @@ import { interruptedRepairs } from './scenarios/repairs.ts';
 import { lateFirstCompaction, lookalikeCells, smallestTablets } from './scenarios/tablets.ts';
 import { takeoverScenarios } from './scenarios/takeovers.ts';
 import { storms } from './storms/index.ts';
+import { sweeps } from './sweeps/index.ts';
 
 export const hiddenTests: readonly Test[] = [
   ...workerCrashes,
@@ -26,4 +27,5 @@ export const hiddenTests: readonly Test[] = [
   ...interruptedSplits,
   ...firstCompactions,
   ...storms,
+  ...sweeps,
 ];

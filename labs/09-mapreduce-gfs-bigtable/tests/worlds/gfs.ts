@@ -46,11 +46,15 @@ export const calmChunk = (options: GfsOptions, periods: number, filters: Message
 
 export const append = (id: string, data = id) => ({ type: 'append', id, data }) as const;
 
-interface Clients {
-  /** By client: how many operations it has begun, and the id of the one that is unanswered. */
-  readonly counts: { [client: NodeId]: number };
+interface Answers {
+  /** By client: the id of the operation that is unanswered. */
   readonly open: { [client: NodeId]: string | null };
   readonly acknowledged: Acknowledged[];
+}
+
+interface Clients extends Answers {
+  /** By client: how many operations it has begun. */
+  readonly counts: { [client: NodeId]: number };
   phase: 'faults' | 'last round' | 'over';
 }
 
@@ -101,8 +105,53 @@ export function gfsClients(draw: Draw, ids: readonly NodeId[], { startAt = 0, pa
   });
 }
 
+/** An operation that a client begins at `at` ms. */
+export interface Ask {
+  readonly at: number;
+  readonly node: NodeId;
+  readonly type: 'append' | 'read';
+}
+
+interface ListedClients extends Answers {
+  /** By client: the place in the list of the operation that waits for it. */
+  readonly waiting: { [client: NodeId]: number | null };
+}
+
+/** If a client is busy, only the latest operation waits for it. So a backlog never counts against a deadline. */
+export function listedClients(asks: readonly Ask[]) {
+  function beginNext(state: ListedClients, node: NodeId) {
+    const place = state.waiting[node] ?? null;
+    if (place === null || state.open[node]) return { state };
+    const id = `${node}.${place + 1}`;
+    state.waiting[node] = null;
+    state.open[node] = id;
+    const request = asks[place]?.type === 'read' ? { type: 'read', id } : append(id, 'x');
+    return { state, requests: [{ node, request, after: 0, optional: true }] };
+  }
+  return workload<ListedClients>({
+    init: () => ({
+      state: { open: {}, acknowledged: [], waiting: {} },
+      wake: asks.map(({ at }, place) => ({ after: at, key: `${place}` })),
+    }),
+    onTime(state, key) {
+      const { node } = asks[Number(key)] as Ask;
+      state.waiting[node] = Number(key);
+      return beginNext(state, node);
+    },
+    onOutput(state, node, output) {
+      if (output.type === 'appended') state.acknowledged.push(output);
+      if (state.open[node] === output.id) state.open[node] = null;
+      return beginNext(state, node);
+    },
+    onLeftOut(state, { node }) {
+      state.open[node] = null;
+      return { state };
+    },
+  });
+}
+
 export const endsWhenRepaired = ({ replicas, period }: GfsOptions) =>
-  endsWhen<Clients>({
+  endsWhen<Answers>({
     holds(statuses, { open, acknowledged }) {
       const areAllAnswered = Object.values(open).every((it) => it === null);
       const stored = statuses.flatMap((it) => it ?? []);

@@ -1,0 +1,154 @@
+/** The sweeps of parts C and D. */
+import { conditions, disturbed, endsOf, sequencesOf, times } from '#course';
+import * as lab from '#lab/09-mapreduce-gfs-bigtable';
+import { ROWS, type Turn, WORK_CUTS, worldOf } from '../storms/recoveries.ts';
+
+const { PERIOD, compact, get, promises, put, remove, split } = lab;
+
+const recoveryRules = [...lab.tabletSafety, lab.replayBounded, lab.tabletAvailable];
+const reads = ROWS.map(get);
+
+/** One or more requests. Each put gets a column of its own, which starts with `label`, so none hides another. */
+interface Work {
+  readonly name: string;
+  readonly operations: (label: string, memtableSize: number) => lab.Operation[];
+}
+
+const putTo = (row: string): Work => ({ name: `put to ${row}`, operations: (label) => [put(row, label)] });
+const deleteOf = (row: string): Work => ({ name: `delete ${row}`, operations: () => [remove(row)] });
+const fillWith = (row: string): Work => ({
+  name: `a memtable of puts to ${row}`,
+  operations: (label, size) => times(size, (nth) => put(row, `${label}.${nth + 1}`)),
+});
+const compaction: Work = { name: 'compact', operations: () => [compact] };
+
+const operationsOf = (work: readonly Work[], label: string, memtableSize: number): lab.Operation[] =>
+  work.flatMap((it, place) => it.operations(`${label}${place + 1}`, memtableSize));
+
+const oneByOne = (operations: readonly lab.Operation[]): Turn['batches'] => operations.map((it) => [it]);
+
+const kindsOfWork = [putTo('a'), deleteOf('a'), fillWith('z'), compaction];
+
+export const requestSequences = lab.partC.sweep({
+  id: 'request-sequences',
+  title: 'a few requests arrive one after another, without faults',
+  properties: [...lab.tabletSafety, lab.compactionPurges, lab.tablesBounded, lab.tabletAvailable],
+  dimensions: {
+    'at first': [[], [fillWith('a'), fillWith('z')]],
+    requests: sequencesOf(kindsOfWork, 1, 3),
+    tablesMax: endsOf(promises.tablesMax),
+  },
+  skips: (it) => it['at first'].length === 0 && it.tablesMax > promises.tablesMax.from,
+  world({ 'at first': first, requests, tablesMax }) {
+    const options = lab.tabletOptions(2, { tablesMax });
+    const last = [...operationsOf([...first, ...requests], 'c', options.memtableSize), ...reads];
+    return lab.calmTablet(options, last, { lastAt: PERIOD });
+  },
+});
+
+const cuts = [
+  { name: 'the replies', match: WORK_CUTS.reply },
+  { name: 'a new table', match: WORK_CUTS.table },
+  { name: 'a manifest', match: WORK_CUTS.manifest },
+  { name: 'a removal', match: WORK_CUTS.removal },
+];
+
+const lastRound = [...reads, ...ROWS.flatMap((row) => [put(row, 'last'), get(row)])];
+
+export const interruptedWork = lab.partC.sweep({
+  id: 'interrupted-work',
+  title: 'a server is stopped at one step of a few requests, and its successor does a little work before it stops too',
+  properties: recoveryRules,
+  dimensions: {
+    requests: sequencesOf([fillWith('a'), deleteOf('a'), compaction], 0, 2),
+    'held back from': [null, ...cuts],
+    'the successor': sequencesOf([deleteOf('a'), fillWith('a'), compaction], 0, 1),
+  },
+  skips: ({ requests, 'held back from': cut }) => cut !== null && requests.every(({ name }) => name === 'delete a'),
+  world({ requests, 'held back from': cut, 'the successor': later }) {
+    const options = lab.tabletOptions(2);
+    const batches = requests.map((it, place) => it.operations(`c${place + 1}`, options.memtableSize));
+    const turns: Turn[] = [
+      { servers: ['t1'], batches, cut: cut === null ? undefined : { match: cut.match, batch: batches.length - 1 } },
+      { servers: ['t2'], batches: [reads, ...oneByOne(operationsOf(later, 'd', options.memtableSize))] },
+    ];
+    return worldOf(options, turns, lastRound);
+  },
+});
+
+/** By now t1 has the tablet in most designs, in ms. */
+const START = 4.5 * PERIOD;
+
+export const tabletConditions = lab.partC.sweep({
+  id: 'tablet-conditions',
+  title: 'the server that has the tablet is slow or silent, briefly or for longer than its lease',
+  properties: recoveryRules,
+  dimensions: {
+    condition: [
+      conditions.slow('t1', 2 * PERIOD),
+      conditions.silent('t1', 'late'),
+      conditions.paused('t1'),
+      conditions.down('t1'),
+      ...['chubby', 'gfs'].flatMap((service) => [
+        conditions.cut({ from: 't1', to: service }, 'late'),
+        conditions.cut({ from: service, to: 't1' }, 'late'),
+      ]),
+    ],
+    'its duration in leases': [0.3, 1, 1.7],
+    't1 is asked to': ['get', 'put'],
+    't2 crashes at the end': [false, true],
+  },
+  world({ condition, 'its duration in leases': leases, 't1 is asked to': request, 't2 crashes at the end': returns }) {
+    const options = lab.tabletOptions(2, { drift: promises.drift.to });
+    const end = START + leases * options.lease;
+    const healAt = end + 2 * PERIOD;
+    const timed = times(Math.ceil((healAt - START) / PERIOD) + 1, (nth) => {
+      const at = START + (nth - 1) * PERIOD;
+      return [
+        { at, node: 't2', operation: put('a', `c${nth}`) },
+        { at: at + PERIOD / 2, node: 't1', operation: nth > 0 && request === 'get' ? get('a') : put('z', `c${nth}`) },
+      ];
+    }).flat();
+    const load = { timed, last: lastRound, lastAt: healAt + PERIOD };
+    const { plan, ...world } = lab.calmTablet(options, lastRound, load);
+    const slowClocks = plan.nodes.map((it) => (it.id === 't1' ? { ...it, clock: { rate: 1 - options.drift } } : it));
+    const healing = {
+      healAt: load.lastAt,
+      up: returns ? ['t1', 'gfs', 'chubby'] : ('all' as const),
+      until: load.lastAt + 6 * options.lease + 20 * lastRound.length * PERIOD,
+      endsWhen: lab.endsWith(load, 0),
+    };
+    const headStart = conditions.cut({ from: 't2', to: 'chubby' }, 'late').during(0, START);
+    return {
+      ...world,
+      plan: disturbed({ ...plan, nodes: slowClocks, ...healing }, condition.during(START, end), headStart),
+    };
+  },
+});
+
+export const splitSteps = lab.partD.sweep({
+  id: 'split-steps',
+  title: 'a split meets one other request, its server is stopped at one of its steps, and both halves move',
+  properties: [lab.splitLinearizable, lab.splitCompletes],
+  dimensions: {
+    'at first': [[], [putTo('z')], [fillWith('z'), putTo('a')]],
+    'in flight': [null, putTo('z'), deleteOf('z'), compaction],
+    'held back from': [null, ...cuts.slice(0, 3)],
+    'the successors': [[], [deleteOf('z'), compaction]],
+  },
+  world({ 'at first': first, 'in flight': rival, 'held back from': cut, 'the successors': later }) {
+    const options = lab.tabletOptions(3);
+    const { memtableSize } = options;
+    const rivalOperations = (label: string) => rival?.operations(label, memtableSize) ?? [];
+    const before = oneByOne(operationsOf(first, 'c', memtableSize));
+    const turns: Turn[] = [
+      {
+        servers: ['t1'],
+        batches: [...before, [...rivalOperations('before'), split, ...rivalOperations('after')], reads],
+        cut: cut === null ? undefined : { match: cut.match, batch: before.length },
+      },
+      { servers: ['t2', 't3'], batches: [reads, ...oneByOne(operationsOf(later, 'd', memtableSize))] },
+    ];
+    return worldOf(options, turns, [split, ...lastRound]);
+  },
+});
