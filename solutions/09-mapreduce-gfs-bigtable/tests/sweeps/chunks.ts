@@ -105,7 +105,7 @@ const REPAIR = 9 * PERIOD;
 
 export const repairSteps = lab.partB.sweep({
   id: 'repair-steps',
-  title: 'a replica is cut off from the master, and one step of its replacement stalls or meets a second fault',
+  title: 'one step of replacing a replica stalls or meets a second fault, and later the other replica dies',
   properties,
   dimensions: {
     replica: ['s1', 's2'],
@@ -117,11 +117,13 @@ export const repairSteps = lab.partB.sweep({
       restarts('receiver'),
       isAway('sender', 'partition', REPAIR),
       isAway('receiver', 'partition', REPAIR),
+      conditions.cut({ from: 's3', to: 'm' }),
     ],
   },
   skips: (it) => !it['held back'] && it.meanwhile === null,
   world({ replica, message, 'held back': isHeld, meanwhile }) {
     const options = lab.gfsOptions(4, 2, { drift });
+    const { chunkservers, timeout } = options;
     // The replica returns while the repair is stuck, so the master may take it back.
     const outage = conditions.cut({ from: replica, to: 'm' }).during(START, START + REPAIR);
     const noticedAt = START + 2 * PERIOD;
@@ -131,7 +133,15 @@ export const repairSteps = lab.partB.sweep({
       window: [noticedAt, START + REPAIR],
       then: { kind: 'hold', until: releasedAt },
     };
-    const faults = faultsAt(message, meanwhile, noticedAt, [...options.chunkservers, 'm']);
-    return chunkWorld(options, steadyLoad, releasedAt + 3 * PERIOD, outage, { filters: isHeld ? [stall] : [], faults });
+    const second =
+      meanwhile !== null && 'during' in meanwhile
+        ? meanwhile.during(START + timeout, START + timeout + REPAIR)
+        : { faults: faultsAt(message, meanwhile, noticedAt, [...chunkservers, 'm']) };
+    const healAt = releasedAt + 4 * PERIOD;
+    const world = chunkWorld(options, steadyLoad, healAt, outage, second, { filters: isHeld ? [stall] : [] });
+    // Whatever the repair has left on the other servers shows only when the master has to choose among them.
+    const other = options.replicas.find((it) => it !== replica);
+    const up = world.plan.nodes.flatMap(({ id }) => (id === other ? [] : id));
+    return { ...world, plan: { ...world.plan, up } };
   },
 });

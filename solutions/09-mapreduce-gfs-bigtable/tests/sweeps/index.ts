@@ -2,7 +2,8 @@
 import type { Test } from '#course';
 import { chunkConditions, repairSteps } from './chunks.ts';
 import { jobSizes, jobSteps } from './jobs.ts';
-import { interruptedWork, requestSequences, splitSteps, tabletConditions } from './tablets.ts';
+import { splitConditions, tabletConditions } from './tablet-conditions.ts';
+import { interruptedWork, requestSequences, splitSteps } from './tablets.ts';
 
 export const sweeps: readonly Test[] = [
   jobSizes,
@@ -13,4 +14,5 @@ export const sweeps: readonly Test[] = [
   interruptedWork,
   tabletConditions,
   splitSteps,
+  splitConditions,
 ];

@@ -1,11 +1,11 @@
 /** The sweeps of parts C and D. */
-import { conditions, disturbed, endsOf, sequencesOf, times } from '#course';
+import { endsOf, sequencesOf, times } from '#course';
 import * as lab from '#lab/09-mapreduce-gfs-bigtable';
 import { ROWS, type Turn, WORK_CUTS, worldOf } from '../storms/recoveries.ts';
 
 const { PERIOD, compact, get, promises, put, remove, split } = lab;
 
-const recoveryRules = [...lab.tabletSafety, lab.replayBounded, lab.tabletAvailable];
+export const recoveryRules = [...lab.tabletSafety, lab.replayBounded, lab.tabletAvailable];
 const reads = ROWS.map(get);
 
 /** One or more requests. Each put gets a column of its own, which starts with `label`, so none hides another. */
@@ -76,56 +76,6 @@ export const interruptedWork = lab.partC.sweep({
   },
 });
 
-/** By now t1 has the tablet in most designs, in ms. */
-const START = 4.5 * PERIOD;
-
-export const tabletConditions = lab.partC.sweep({
-  id: 'tablet-conditions',
-  title: 'the server that has the tablet is slow or silent, briefly or for longer than its lease',
-  properties: recoveryRules,
-  dimensions: {
-    condition: [
-      conditions.slow('t1', 2 * PERIOD),
-      conditions.silent('t1', 'late'),
-      conditions.paused('t1'),
-      conditions.down('t1'),
-      ...['chubby', 'gfs'].flatMap((service) => [
-        conditions.cut({ from: 't1', to: service }, 'late'),
-        conditions.cut({ from: service, to: 't1' }, 'late'),
-      ]),
-    ],
-    'its duration in leases': [0.3, 1, 1.7],
-    't1 is asked to': ['get', 'put'],
-    't2 crashes at the end': [false, true],
-  },
-  world({ condition, 'its duration in leases': leases, 't1 is asked to': request, 't2 crashes at the end': returns }) {
-    const options = lab.tabletOptions(2, { drift: promises.drift.to });
-    const end = START + leases * options.lease;
-    const healAt = end + 2 * PERIOD;
-    const timed = times(Math.ceil((healAt - START) / PERIOD) + 1, (nth) => {
-      const at = START + (nth - 1) * PERIOD;
-      return [
-        { at, node: 't2', operation: put('a', `c${nth}`) },
-        { at: at + PERIOD / 2, node: 't1', operation: nth > 0 && request === 'get' ? get('a') : put('z', `c${nth}`) },
-      ];
-    }).flat();
-    const load = { timed, last: lastRound, lastAt: healAt + PERIOD };
-    const { plan, ...world } = lab.calmTablet(options, lastRound, load);
-    const slowClocks = plan.nodes.map((it) => (it.id === 't1' ? { ...it, clock: { rate: 1 - options.drift } } : it));
-    const healing = {
-      healAt: load.lastAt,
-      up: returns ? ['t1', 'gfs', 'chubby'] : ('all' as const),
-      until: load.lastAt + 6 * options.lease + 20 * lastRound.length * PERIOD,
-      endsWhen: lab.endsWith(load, 0),
-    };
-    const headStart = conditions.cut({ from: 't2', to: 'chubby' }, 'late').during(0, START);
-    return {
-      ...world,
-      plan: disturbed({ ...plan, nodes: slowClocks, ...healing }, condition.during(START, end), headStart),
-    };
-  },
-});
-
 export const splitSteps = lab.partD.sweep({
   id: 'split-steps',
   title: 'a split meets one other request, its server is stopped at one of its steps, and both halves move',
@@ -135,8 +85,17 @@ export const splitSteps = lab.partD.sweep({
     'in flight': [null, putTo('z'), deleteOf('z'), compaction],
     'held back from': [null, ...cuts.slice(0, 3)],
     'the successors': [[], [deleteOf('z'), compaction]],
+    'the server is': ['down', 'paused'],
   },
-  world({ 'at first': first, 'in flight': rival, 'held back from': cut, 'the successors': later }) {
+  // What a paused server remembers matters most if nothing has changed meanwhile.
+  skips: (it) => (it['the server is'] === 'paused') !== (it['the successors'].length === 0),
+  world({
+    'at first': first,
+    'in flight': rival,
+    'held back from': cut,
+    'the successors': later,
+    'the server is': away,
+  }) {
     const options = lab.tabletOptions(3);
     const { memtableSize } = options;
     const rivalOperations = (label: string) => rival?.operations(label, memtableSize) ?? [];
@@ -146,6 +105,7 @@ export const splitSteps = lab.partD.sweep({
         servers: ['t1'],
         batches: [...before, [...rivalOperations('before'), split, ...rivalOperations('after')], reads],
         cut: cut === null ? undefined : { match: cut.match, batch: before.length },
+        pauses: away === 'paused',
       },
       { servers: ['t2', 't3'], batches: [reads, ...oneByOne(operationsOf(later, 'd', memtableSize))] },
     ];
