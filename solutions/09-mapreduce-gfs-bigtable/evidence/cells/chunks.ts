@@ -53,6 +53,10 @@ const masterCells = [
         when: { phase: ['changing the version', 'leasing'], version: 'higher' },
         because: 'Only the master makes versions, and it never goes back to an earlier one, even after a crash.',
       },
+      {
+        when: { phase: 'leasing', version: 'equal', sender: 'another' },
+        because: 'The version tells which replicas are stale (GFS §4.5), so a lease names every server that has it.',
+      },
     ],
   ),
   toMaster('heartbeat', {
@@ -158,7 +162,14 @@ const chunkserverCells = [
     },
     [{ when: { role: 'spare', 'has the record': 'yes' }, because: 'A spare has no records.' }],
   ),
-  toChunkserver('write', { role, version }, [onlyToReplicas, onlyOfReportedVersion]),
+  toChunkserver('write', { role, version }, [
+    onlyToReplicas,
+    onlyOfReportedVersion,
+    {
+      when: { role: ['primary', 'expired primary'], version: 'equal' },
+      because: 'A new primary gets a new version (GFS §4.5), so no other server writes in this one.',
+    },
+  ]),
   toChunkserver('write', { version, slot }, [onlyOfReportedVersion]),
   toChunkserver('written', { role, version }, [onlyToReplicas, onlyOfReportedVersion]),
   toChunkserver('written', { version, 'its own write': ownWrite }, [onlyOfReportedVersion]),

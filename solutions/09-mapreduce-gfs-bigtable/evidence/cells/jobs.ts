@@ -40,27 +40,31 @@ const running: On<'heartbeat'> = {
 
 /** How a list of finished tasks has changed since the worker's previous heartbeat. */
 const changeOf = (list: 'maps' | 'reduces'): On<'heartbeat'> => ({
-  values: ['unchanged', 'lose a task', 'gain a task', 'gain a task that another has reported'],
+  values: ['unchanged', 'lose a task', 'gain a new task', 'gain a task that was reported before'],
   of(heartbeat, node) {
     const before = lastHeartbeatOf(node.from, node)?.[list] ?? [];
     if (before.some((it) => !heartbeat[list].includes(it))) return 'lose a task';
     const gained = heartbeat[list].filter((it) => !before.includes(it));
     if (gained.length === 0) return 'unchanged';
-    const isKnown = ofType(node.received, 'heartbeat').some(
-      ({ from, message }) => from !== node.from && message[list].some((it) => gained.includes(it)),
-    );
-    return isKnown ? 'gain a task that another has reported' : 'gain a task';
+    const isKnown = messagesOf(node.received, 'heartbeat').some((it) => it[list].some((task) => gained.includes(task)));
+    return isKnown ? 'gain a task that was reported before' : 'gain a new task';
   },
 });
 
 const coordinatorCells = [
   toCoordinator('heartbeat', { phase: jobPhase, running }),
-  toCoordinator('heartbeat', { phase: jobPhase, maps: changeOf('maps') }),
+  toCoordinator('heartbeat', { phase: jobPhase, maps: changeOf('maps') }, [
+    {
+      when: { phase: 'finished', maps: 'gain a new task' },
+      because: 'A reduce task has fetched the output of every map, from where the coordinator had heard it to be.',
+    },
+  ]),
   toCoordinator('heartbeat', { phase: jobPhase, reduces: changeOf('reduces') }, [
     {
-      when: { phase: 'maps', reduces: ['lose a task', 'gain a task', 'gain a task that another has reported'] },
+      when: { phase: 'maps', reduces: ['lose a task', 'gain a new task', 'gain a task that was reported before'] },
       because: 'No reduce task has been assigned, so none has been committed.',
     },
+    { when: { phase: 'finished', reduces: 'gain a new task' }, because: 'Every reduce task has been reported.' },
   ]),
   toCoordinator(
     'missing',
@@ -145,7 +149,12 @@ const workerCells = [
     },
   ]),
   toWorker('missing', { phase }),
-  toWorker('reply', { phase, call: repliedCall }),
+  toWorker('reply', { phase, call: repliedCall }, [
+    {
+      when: { phase: 'just booted', call: 'of this boot' },
+      because: 'A worker has nothing to write before its first task.',
+    },
+  ]),
 ];
 
 export const jobCells = [...coordinatorCells, ...workerCells];

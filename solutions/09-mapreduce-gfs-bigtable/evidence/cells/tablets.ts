@@ -62,8 +62,17 @@ const outcome: On<'reply'> = {
   },
 };
 
+const neverGoesBack =
+  'A server has one tablet at a time, and Chubby answers in order. So once it has asked to extend its latest ' +
+  'lock, it hears no more of an earlier one.';
+
 export const tabletCells = [
-  toServer('granted', { phase, 'run out': whether(hasRunOut) }),
+  toServer('granted', { phase, 'run out': whether(hasRunOut) }, [
+    {
+      when: { phase: ['recovering', 'serving'], 'run out': 'yes' },
+      because: 'Chubby answers in order, so the lease that the server already has cannot end later than this one.',
+    },
+  ]),
   toServer('granted', { phase, 'same lock': whether(({ lock }, node) => lock === latestGrant(node)?.lock) }, [
     { when: { phase: 'never granted', 'same lock': 'yes' }, because: 'It has had no lock in this boot.' },
   ]),
@@ -79,10 +88,12 @@ export const tabletCells = [
       because: 'Chubby’s generations rise and its link keeps the order, so a grant arrives before its extensions.',
     },
     { when: { phase: 'deposed', generation: 'equal' }, because: 'Chubby never extends what it has denied.' },
+    { when: { phase: 'deposed', generation: 'lower' }, because: neverGoesBack },
   ]),
   toServer('extended', { 'run out': whether(hasRunOut) }),
   toServer('denied', { phase, of: deniedRequest }, [
     { when: { phase: 'never granted', of: 'its latest generation' }, because: 'It has had no lock in this boot.' },
+    { when: { phase: 'deposed', of: 'another generation' }, because: neverGoesBack },
   ]),
   toServer('reply', { phase, call: repliedCall }, [
     { when: { phase: 'never granted', call: 'before its latest grant' }, because: 'It has had no lock in this boot.' },

@@ -1,5 +1,5 @@
 /** The sweeps of part B. s1 is the first primary in most designs, but no rule relies on that. */
-import { conditions, type Disturbed, disturbed, type MessageFilter, type PlannedWorld, times } from '#course';
+import { conditions, crashOf, type Disturbed, disturbed, type MessageFilter, type PlannedWorld, times } from '#course';
 import * as lab from '#lab/09-mapreduce-gfs-bigtable';
 import type { GfsOptions } from '../../../../labs/09-mapreduce-gfs-bigtable/messages.ts';
 import { probes } from '../storms/probes.ts';
@@ -21,6 +21,7 @@ interface Load {
   readonly name: string;
   /** When the clients are asked, and when the scripted client sends an append to every chunkserver. */
   readonly until: (healAt: number) => { readonly asks: lab.Ask[]; readonly probesAt: number[] };
+  readonly filters?: readonly MessageFilter[];
 }
 
 const firstRequests: lab.Ask[] = [
@@ -33,24 +34,25 @@ const lastRequests = (at: number): lab.Ask[] => [
   { at, node: 'c2', type: 'append' },
 ];
 
-const noLoad: Load = { name: 'none', until: () => ({ asks: [], probesAt: [] }) };
-
-const idleMeanwhile: Load = {
-  name: 'requests before and afterwards',
-  until: (healAt) => ({ asks: [...firstRequests, ...lastRequests(healAt)], probesAt: [] }),
+const readsOnly: Load = {
+  name: 'reads of the empty chunk',
+  until: (healAt) => ({
+    asks: momentsEvery(3 * PERIOD, START, healAt).map((at) => ({ at, node: 'c2', type: 'read' })),
+    probesAt: [],
+  }),
 };
 
 const steadyLoad: Load = {
-  name: 'steady',
+  name: 'steady appends and reads',
   until: (healAt) => ({
     asks: [
       ...firstRequests,
-      ...momentsEvery(3 * PERIOD, START, healAt).flatMap((at): lab.Ask[] => [
+      ...momentsEvery(3 * PERIOD, START, healAt - PERIOD).flatMap((at): lab.Ask[] => [
         { at, node: 'c1', type: 'append' },
         { at: at + PERIOD, node: 'c2', type: 'read' },
       ]),
       ...lastRequests(healAt + PERIOD / 2),
-    ].filter(({ at }) => at <= healAt + PERIOD / 2),
+    ],
     probesAt: momentsEvery(5 * PERIOD, START + PERIOD, healAt),
   }),
 };
@@ -61,7 +63,7 @@ function chunkWorld(options: GfsOptions, load: Load, healAt: number, ...more: Pa
   const nodes = [{ id: 'p', role: 'scriptedClient' }, ...lab.gfsNodes(options, ['c1', 'c2'])];
   const plan = {
     nodes: nodes.map((it) => ({ ...it, clock: { rate: it.id === 'm' ? 1 + drift : 1 - drift } })),
-    network: { delay: PERIOD / 10 },
+    network: { delay: PERIOD / 10, filters: load.filters ?? [] },
     requests: probes(probesAt, options.chunkservers),
     healAt,
     until: healAt + 4 * options.lease + 60 * PERIOD,
@@ -69,36 +71,6 @@ function chunkWorld(options: GfsOptions, load: Load, healAt: number, ...more: Pa
   };
   return { plan: disturbed(plan, ...more), workload: lab.listedClients(asks) };
 }
-
-export const chunkConditions = lab.partB.sweep({
-  id: 'chunk-conditions',
-  title: 'one node or link is slow or silent, briefly or for several leases',
-  properties,
-  dimensions: {
-    condition: [
-      ...['s1', 's2', 'm'].flatMap((node) => [
-        conditions.slow(node, 2 * PERIOD),
-        conditions.silent(node, 'late'),
-        conditions.down(node),
-      ]),
-      conditions.cut({ from: 's1', to: 'm' }),
-      conditions.cut({ from: 'm', to: 's1' }, 'late'),
-      conditions.cut({ from: 's1', to: 's2' }, 'late'),
-      conditions.cut({ from: 's2', to: 's1' }, 'late'),
-      conditions.cut({ from: 's2', to: 'm' }),
-      conditions.cut({ to: 'c2' }, 'late'),
-    ],
-    'its duration in ms': [PERIOD / 2, 4 * PERIOD, 16 * PERIOD],
-    load: [noLoad, idleMeanwhile, steadyLoad],
-    replicas: [promises.replicas.from, promises.replicas.to],
-  },
-  skips: ({ load, replicas }) => load !== steadyLoad && replicas > 2,
-  world({ condition, 'its duration in ms': duration, load, replicas }) {
-    const options = lab.gfsOptions(replicas + 1, replicas, { drift });
-    const end = START + duration;
-    return chunkWorld(options, load, end + PERIOD, condition.during(START, end));
-  },
-});
 
 /** Long enough to notice that a replica is gone, and for its lease to end, in ms. */
 const REPAIR = 9 * PERIOD;
@@ -143,5 +115,158 @@ export const repairSteps = lab.partB.sweep({
     const other = options.replicas.find((it) => it !== replica);
     const up = world.plan.nodes.flatMap(({ id }) => (id === other ? [] : id));
     return { ...world, plan: { ...world.plan, up } };
+  },
+});
+
+/** How a chunkserver is kept from the master. */
+const absences = [
+  { name: 'down', of: conditions.down },
+  { name: 'unheard by the master', of: (node: string) => conditions.cut({ from: node, to: 'm' }) },
+];
+
+const masterRestart = crashOf(['m'], PERIOD / 100);
+
+/** Every message of these types that is sent before `from` arrives again, a few times, within `duration` ms of it. */
+const repeated = (type: readonly string[], from: number, duration: number): Partial<Disturbed> => ({
+  filters: [
+    { type, window: [0, from], then: { kind: 'duplicate', copies: 2, notBefore: from, spread: [0, duration] } },
+  ],
+});
+
+/** What changes the version, at the time `at`. */
+interface Change {
+  readonly name: string;
+  readonly of: (absence: (typeof absences)[number], at: number) => Partial<Disturbed>;
+}
+
+const away = (node: string, duration = REPAIR - PERIOD): Change => ({
+  name: `${node} is away for ${duration} ms`,
+  of: (absence, at) => absence.of(node).during(at, at + duration),
+});
+
+const newMaster: Change = { name: 'the master restarts', of: (_, at) => masterRestart(at) };
+
+/** The client asks again and again, so it has moved on to the next primary when the first answer arrives. */
+const slowAnswers: Load = {
+  name: 'one append, whose answers are slow',
+  until: () => ({ asks: firstRequests, probesAt: [] }),
+  filters: [lab.taking({ type: 'appended' }, REPAIR + 2 * PERIOD)],
+};
+
+export const oldMessages = lab.partB.sweep({
+  id: 'old-messages',
+  title: 'the version changes twice, and old messages arrive again while the last lease runs out',
+  properties,
+  dimensions: {
+    // The last primary is one that has been a secondary, a spare, the primary all along, or the primary before.
+    changes: [
+      [away('s1'), newMaster],
+      [away('s1'), away('s2')],
+      [away('s2'), away('s1')],
+      [away('s2'), newMaster],
+      [away('s2'), away('s1', 4 * PERIOD)],
+    ],
+    'a server that is away is': absences,
+    chunkservers: [3, 4],
+    load: [readsOnly, steadyLoad, slowAnswers],
+  },
+  skips: ({ changes: [first], load }) => load === slowAnswers && !first?.name.startsWith('s1'),
+  world({ changes, 'a server that is away is': absence, chunkservers, load }) {
+    const options = lab.gfsOptions(chunkservers, 2, { drift });
+    const settledAt = START + 2 * REPAIR;
+    const healAt = settledAt + 2 * options.lease;
+    const filters: MessageFilter[] = [
+      { type: 'lease', window: [settledAt, healAt], then: { kind: 'drop' } },
+      { type: 'lease', chance: 0.5, then: { kind: 'duplicate', copies: 1, spread: [0, 2 * options.lease] } },
+      // So each replica has padding.
+      { type: 'write', nth: 1, then: { kind: 'drop' } },
+    ];
+    return chunkWorld(
+      options,
+      load,
+      healAt,
+      ...changes.map((change, nth) => change.of(absence, START + nth * REPAIR)),
+      { filters },
+      repeated(['newVersion', 'clone', 'copy', 'lease', 'write', 'written'], settledAt, 2 * options.lease),
+    );
+  },
+});
+
+export const oldHeartbeats = lab.partB.sweep({
+  id: 'old-heartbeats',
+  title: 'a secondary dies, and then the master hears only old copies of the primary’s heartbeats',
+  properties,
+  dimensions: {
+    'heartbeats are repeated after, in ms': [700, 800, 900],
+    'leases are repeated after, in ms': [450, 550, 650],
+    'new heartbeats are lost from, in ms': [750, 900],
+  },
+  world(it) {
+    const healAt = START + REPAIR;
+    const echo = (type: string, spread: number): MessageFilter => ({
+      type,
+      then: { kind: 'duplicate', copies: 1, spread },
+    });
+    return chunkWorld(
+      lab.gfsOptions(3, 2, { drift }),
+      steadyLoad,
+      healAt,
+      conditions.down('s2').during(START, healAt),
+      conditions.cut({ from: 's1', to: 'm' }).during(it['new heartbeats are lost from, in ms'], healAt),
+      {
+        filters: [
+          echo('heartbeat', it['heartbeats are repeated after, in ms']),
+          echo('lease', it['leases are repeated after, in ms']),
+        ],
+      },
+    );
+  },
+});
+
+export const unequalReplicas = lab.partB.sweep({
+  id: 'unequal-replicas',
+  title: 'one secondary misses the primary’s last writes, replicas are replaced, and old messages arrive again',
+  properties,
+  dimensions: {
+    'misses the first writes': ['s2', 's3'],
+    'misses the last writes': ['s2', 's3'],
+    'away after s1': ['s3', 's4'],
+    'a server that is away is': absences,
+    appends: [1, 3],
+  },
+  world(it) {
+    const { 'misses the first writes': behind, 'a server that is away is': absence } = it;
+    const secondAt = START + REPAIR;
+    const restartAt = secondAt + 7 * PERIOD;
+    // A master that has forgotten its primary may have chosen s1 again, whose offsets may be free again.
+    const settledAt = restartAt + REPAIR;
+    const load: Load = {
+      name: 'a few appends at the start and at the end',
+      until: (healAt) => ({
+        asks: lastRequests(healAt),
+        probesAt: [START, settledAt].flatMap((end) => times(it.appends, (nth) => end - (nth + 2) * (PERIOD / 5))),
+      }),
+    };
+    const writesLost = (to: string, end: number): MessageFilter => ({
+      type: 'write',
+      to,
+      window: [end - PERIOD, end],
+      then: { kind: 'drop' },
+    });
+    // The replica that is behind gets the new version first, and copies are slow. So both may be told to clone.
+    const ahead = behind === 's2' ? 's3' : 's2';
+    const lateVersion = conditions.cut({ from: 'm', to: ahead }).during(START, START + 4 * PERIOD);
+    const slowCopies = lab.taking({ type: 'copy', window: [START, secondAt] }, 2 * PERIOD);
+    return chunkWorld(
+      lab.gfsOptions(4, 3, { drift }),
+      load,
+      settledAt + 2 * PERIOD,
+      absence.of('s1').during(START, secondAt),
+      absence.of(it['away after s1']).during(secondAt, restartAt),
+      masterRestart(restartAt),
+      lateVersion,
+      { filters: [writesLost(behind, START), writesLost(it['misses the last writes'], settledAt), slowCopies] },
+      repeated(['copy', 'written'], settledAt, PERIOD),
+    );
   },
 });

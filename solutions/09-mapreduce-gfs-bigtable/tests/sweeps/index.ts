@@ -1,18 +1,23 @@
 /** Lab 09's sweeps: every combination of a few requests, conditions and options, in small and calm clusters. */
 import type { Test } from '#course';
-import { chunkConditions, repairSteps } from './chunks.ts';
-import { jobSizes, jobSteps } from './jobs.ts';
-import { splitConditions, tabletConditions } from './tablet-conditions.ts';
-import { interruptedWork, requestSequences, splitSteps } from './tablets.ts';
+import { oldHeartbeats, oldMessages, repairSteps, unequalReplicas } from './chunks.ts';
+import { jobSizes, jobSteps, lateShuffle, slowHeartbeats } from './jobs.ts';
+import { movesBack, slowServices, splitConditions, tabletConditions } from './tablet-conditions.ts';
+import { requestSequences, splitSteps } from './tablets.ts';
 
 export const sweeps: readonly Test[] = [
   jobSizes,
   jobSteps,
-  chunkConditions,
+  slowHeartbeats,
+  lateShuffle,
   repairSteps,
+  oldMessages,
+  oldHeartbeats,
+  unequalReplicas,
   requestSequences,
-  interruptedWork,
   tabletConditions,
+  movesBack,
   splitSteps,
   splitConditions,
+  slowServices,
 ];

@@ -1,5 +1,5 @@
 /** The sweeps of part A. */
-import { disturbed, endsOf, type MessageFilter, type PlannedWorld, times } from '#course';
+import { conditions, crashOf, disturbed, endsOf, type PlannedWorld, times } from '#course';
 import * as lab from '#lab/09-mapreduce-gfs-bigtable';
 import type { JobOptions } from '../../../../labs/09-mapreduce-gfs-bigtable/messages.ts';
 import { STAGES } from '../storms/re-executions.ts';
@@ -44,6 +44,9 @@ export const jobSizes = lab.partA.sweep({
 const TIMEOUT = promises.timeout.from * PERIOD;
 const HEAL_AT = 20 * PERIOD;
 
+/** Two executions of a map task differ, so a reduce task that mixes them shows. */
+const scatterJob = (maps: number): lab.Job => ({ kind: 'scatter', splits: times(maps, () => 'a b c') });
+
 const steps: Step[] = [
   { name: 'heartbeat with map output', matches: STAGES.report },
   ...['assign', 'fetch', 'part', 'append', 'rename', 'reply'].map(stepOf),
@@ -55,7 +58,7 @@ export const jobSteps = lab.partA.sweep({
   properties: rules,
   dimensions: {
     message: steps,
-    'its delay in ms': [PERIOD / 10, TIMEOUT / 2, 2 * TIMEOUT],
+    'its delay in ms': [TIMEOUT / 2, 2 * TIMEOUT],
     meanwhile: [
       null,
       restarts('sender'),
@@ -64,20 +67,72 @@ export const jobSteps = lab.partA.sweep({
       isAway('receiver', 'pause', 2 * TIMEOUT),
     ],
     workers: [1, 3],
-    backups: [false, true],
   },
-  skips({ message, meanwhile, workers, backups }) {
+  skips({ message, meanwhile }) {
+    // The coordinator and the file system do not fail.
     const service = ['assign', 'reply'].includes(message.name) ? 'sender' : 'receiver';
-    const hasNoVictim = meanwhile?.victim === service && !['fetch', 'part'].includes(message.name);
-    return hasNoVictim || (backups && workers === 1);
+    return meanwhile?.victim === service && !['fetch', 'part'].includes(message.name);
   },
-  world({ message, 'its delay in ms': delay, meanwhile, workers, backups }) {
-    // Two executions of a map task differ, so a reduce task that mixes them shows.
-    const job: lab.Job = { kind: 'scatter', splits: ['a b c', 'd e f'] };
-    const options = lab.jobOptions(job, workers, { blockSize: 1, timeout: TIMEOUT, backups });
+  world({ message, 'its delay in ms': delay, meanwhile, workers }) {
+    const job = scatterJob(2);
+    const options = lab.jobOptions(job, workers, { blockSize: 1, timeout: TIMEOUT });
     const world = jobWorld(job, options, 1.5 * PERIOD, HEAL_AT);
-    const slow: MessageFilter = { where: message.matches, then: { kind: 'deliver', delay } };
+    const slow = lab.taking({ where: message.matches }, delay);
     const faults = faultsAt(message, meanwhile, 0, options.workers);
     return { ...world, plan: disturbed(world.plan, { filters: [slow], faults }) };
+  },
+});
+
+/** Fetching, executing and committing each take about this long, so that a message can meet a worker in any of them. */
+const STAGE = 2 * PERIOD;
+
+const slowCommits = lab.taking({ from: 'gfs' }, STAGE);
+
+export const slowHeartbeats = lab.partA.sweep({
+  id: 'slow-heartbeats',
+  title: 'the coordinator hears late what w1 has done, and the other worker restarts at any moment',
+  properties: rules,
+  dimensions: {
+    maps: [1, 2, 3],
+    'w2 restarts at, in ms': times(18, (nth) => (14.5 + nth / 2) * PERIOD),
+  },
+  world({ maps, 'w2 restarts at, in ms': at }) {
+    const job = scatterJob(maps);
+    const options = lab.jobOptions(job, 2, { reduces: 4, timeout: TIMEOUT, backups: true });
+    const delay = 12 * PERIOD;
+    const world = jobWorld(job, options, STAGE, at + 2 * STAGE);
+    const filters = [
+      lab.taking({ from: 'w1', to: 'co' }, delay),
+      lab.taking({ from: 'w2', to: 'w1' }, STAGE),
+      slowCommits,
+    ];
+    // Otherwise w2 would finish the job alone.
+    const lateStart = conditions.down('w2').during(0, delay);
+    return { ...world, plan: disturbed(world.plan, { filters }, lateStart, crashOf(['w2'], PERIOD / 100)(at)) };
+  },
+});
+
+export const lateShuffle = lab.partA.sweep({
+  id: 'late-shuffle',
+  title: 'w3 crashes during the shuffle, and what it has sent to w1 arrives at any moment of w1’s later tasks',
+  properties: rules,
+  dimensions: {
+    'w1 crashes too': [false, true],
+    'they arrive at, in ms': times(18, (nth) => (14 + nth / 2) * PERIOD),
+  },
+  world({ 'w1 crashes too': isDownToo, 'they arrive at, in ms': at }) {
+    const job = scatterJob(3);
+    const options = lab.jobOptions(job, 3, { reduces: 6, timeout: TIMEOUT });
+    const world = jobWorld(job, options, STAGE, at + PERIOD);
+    const crashAt = STAGE + 1.8 * PERIOD;
+    const plan = disturbed(
+      world.plan,
+      conditions.cut({ from: 'w3', to: 'w1' }, 'late').during(0, at),
+      { filters: [slowCommits] },
+      crashOf(['w3'])(crashAt),
+      // It stays down until w2 has taken over its map task.
+      crashOf(isDownToo ? ['w1'] : [], 2 * TIMEOUT)(crashAt),
+    );
+    return { ...world, plan };
   },
 });

@@ -5,7 +5,6 @@ import { ROWS, type Turn, WORK_CUTS, worldOf } from '../storms/recoveries.ts';
 
 const { PERIOD, compact, get, promises, put, remove, split } = lab;
 
-export const recoveryRules = [...lab.tabletSafety, lab.replayBounded, lab.tabletAvailable];
 const reads = ROWS.map(get);
 
 /** One or more requests. Each put gets a column of its own, which starts with `label`, so none hides another. */
@@ -50,31 +49,9 @@ const cuts = [
   { name: 'the replies', match: WORK_CUTS.reply },
   { name: 'a new table', match: WORK_CUTS.table },
   { name: 'a manifest', match: WORK_CUTS.manifest },
-  { name: 'a removal', match: WORK_CUTS.removal },
 ];
 
 const lastRound = [...reads, ...ROWS.flatMap((row) => [put(row, 'last'), get(row)])];
-
-export const interruptedWork = lab.partC.sweep({
-  id: 'interrupted-work',
-  title: 'a server is stopped at one step of a few requests, and its successor does a little work before it stops too',
-  properties: recoveryRules,
-  dimensions: {
-    requests: sequencesOf([fillWith('a'), deleteOf('a'), compaction], 0, 2),
-    'held back from': [null, ...cuts],
-    'the successor': sequencesOf([deleteOf('a'), fillWith('a'), compaction], 0, 1),
-  },
-  skips: ({ requests, 'held back from': cut }) => cut !== null && requests.every(({ name }) => name === 'delete a'),
-  world({ requests, 'held back from': cut, 'the successor': later }) {
-    const options = lab.tabletOptions(2);
-    const batches = requests.map((it, place) => it.operations(`c${place + 1}`, options.memtableSize));
-    const turns: Turn[] = [
-      { servers: ['t1'], batches, cut: cut === null ? undefined : { match: cut.match, batch: batches.length - 1 } },
-      { servers: ['t2'], batches: [reads, ...oneByOne(operationsOf(later, 'd', options.memtableSize))] },
-    ];
-    return worldOf(options, turns, lastRound);
-  },
-});
 
 export const splitSteps = lab.partD.sweep({
   id: 'split-steps',
@@ -83,7 +60,7 @@ export const splitSteps = lab.partD.sweep({
   dimensions: {
     'at first': [[], [putTo('z')], [fillWith('z'), putTo('a')]],
     'in flight': [null, putTo('z'), deleteOf('z'), compaction],
-    'held back from': [null, ...cuts.slice(0, 3)],
+    'held back from': [null, ...cuts],
     'the successors': [[], [deleteOf('z'), compaction]],
     'the server is': ['down', 'paused'],
   },
