@@ -17,7 +17,7 @@ import type { TabletOptions } from '../../messages.ts';
 import { partC, partD } from '../protocol.ts';
 import { deletionsKept, rowsLinearizable, splitLinearizable, writesLogged } from '../rules/bigtable.ts';
 import { replayBounded, splitCompletes, tabletAvailable } from '../rules/recovery.ts';
-import { promises } from './domain.ts';
+import { limitsOf, promises } from './domain.ts';
 import { clockOf, healthy, isOfType, PERIOD, slow, someOf, stall } from './faults.ts';
 import { clientsOf, endsWith, get, type Load, type Operation, put, remove } from './tablet-clients.ts';
 
@@ -315,6 +315,7 @@ export const tabletStorm = ({ id, focus, seeds }: { id: string; focus: Focus; se
     id,
     title: titles[focus],
     seeds,
+    features: [...limitsOf('C'), 'long silence'],
     properties:
       focus === 'splits' ? [splitLinearizable, splitCompletes] : [...tabletSafety, replayBounded, tabletAvailable],
     world: (draw) => tabletWorld(draw, focus),

@@ -1,5 +1,5 @@
 /** What the specification promises about the worlds. Its table is generated from this, and the storms draw from it. */
-import { typed, type WorldPlan } from '#course';
+import { type Features, typed, type WorldPlan } from '#course';
 import type { GfsOptions, JobOptions, TabletOptions } from '../../messages.ts';
 import type { JobTypes } from '../protocol.ts';
 
@@ -37,3 +37,49 @@ export const promises = typed<Types>().domain({
   memtableSize: range('`memtableSize`', 2, 6, (it) => it.memtableSize, 'entries'),
   tablesMax: range('`tablesMax`', 2, 4, (it) => it.tablesMax),
 });
+
+const LIMITS = {
+  A: ['timeout', 'blockSize'],
+  B: ['timeout', 'lease', 'drift', 'replicas'],
+  C: ['lease', 'drift', 'memtableSize', 'tablesMax'],
+} as const;
+
+type Limit = (typeof LIMITS)[keyof typeof LIMITS][number];
+
+/** The two ends of the option's range. */
+function endsOfLimit(name: Limit): Features<Types> {
+  const { from, to, seen } = promises[name];
+  return {
+    [`least ${name}`]: { seen: (plan, world) => seen(plan, world).includes(from), excludes: [`most ${name}`] },
+    [`most ${name}`]: { seen: (plan, world) => seen(plan, world).includes(to) },
+  };
+}
+
+/** How long each pause, partition, crash or stall lasts, in ms. */
+function silencesOf({ faults = [], network: { filters = [] } }: WorldPlan<Types>): number[] {
+  const ofFaults = faults.map((it) => ('for' in it ? it.for : 'restartAfter' in it ? (it.restartAfter ?? 0) : 0));
+  return [
+    ...ofFaults,
+    ...filters.map(({ window, then }) => (then.kind === 'hold' ? then.until - (window?.[0] ?? 0) : 0)),
+  ];
+}
+
+export const features: Features<Types> = {
+  ...Object.assign({}, ...Object.values(LIMITS).flat().map(endsOfLimit)),
+  backups: { seen: ({ nodes }) => nodes.some(({ options }) => options?.backups) },
+  'steady slowness': {
+    seen: ({ network: { filters = [] } }) =>
+      filters.some((it) => it.then.kind === 'deliver' && it.chance === undefined),
+  },
+  // It is longer than the lease, or in part A than the timeout.
+  'long silence': {
+    seen(plan) {
+      const patience = Math.max(...plan.nodes.map(({ options }) => options?.lease ?? options?.timeout ?? 0));
+      return silencesOf(plan).some((it) => it > patience);
+    },
+  },
+};
+
+/** For a storm that draws each of the part's limits from its whole range. Part D has those of part C. */
+export const limitsOf = (part: keyof typeof LIMITS): string[] =>
+  LIMITS[part].flatMap((name) => Object.keys(endsOfLimit(name)));

@@ -18,7 +18,7 @@ import type { GfsMessage, GfsOptions } from '../../messages.ts';
 import { LEASE } from '../liberties.ts';
 import { type Acknowledged, type GfsTypes, partB } from '../protocol.ts';
 import { clientsAnswered, completeReplicas, gfsSafety, reReplicated } from '../rules/gfs.ts';
-import { promises } from './domain.ts';
+import { limitsOf, promises } from './domain.ts';
 import { clockOf, healthy, isOfType, PERIOD, someOf, stall } from './faults.ts';
 
 const { workload, endsWhen } = typed<GfsTypes>();
@@ -343,6 +343,9 @@ export const gfsStorm = ({ id, focus, seeds }: { id: string; focus: Focus; seeds
     id,
     title: titles[focus],
     seeds,
+    features: [...limitsOf('B'), 'long silence'].filter(
+      (it) => focus !== 'repairs' || !['most timeout', 'most lease'].includes(it),
+    ),
     properties: [...gfsSafety, clientsAnswered, reReplicated],
     world: (draw) => gfsWorld(draw, focus),
   });

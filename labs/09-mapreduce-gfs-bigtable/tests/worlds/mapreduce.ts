@@ -15,7 +15,7 @@ import {
 import type { JobOptions } from '../../messages.ts';
 import { type Job, type JobTypes, partA } from '../protocol.ts';
 import { jobFinishes, jobSafety, keysSorted } from '../rules/mapreduce.ts';
-import { promises } from './domain.ts';
+import { limitsOf, promises } from './domain.ts';
 import { healthy, isOfType, PERIOD, slow, someOf, stall } from './faults.ts';
 import { type Application, application, type Duration, reduceTaskOf, wordsOf } from './jobs.ts';
 
@@ -194,6 +194,7 @@ export const jobStorm = ({ id, focus, seeds }: { id: string; focus: Focus; seeds
     title:
       focus === 'shuffles' ? 'map output is late or lost' : `${focus} jobs while workers crash, pause and are cut off`,
     seeds,
+    features: [...limitsOf('A'), 'backups', 'steady slowness', 'long silence'],
     properties: [...jobSafety, keysSorted, jobFinishes],
     world: (draw) => jobWorld(draw, focus),
   });

@@ -1,15 +1,13 @@
 /** Looks up what a node has sent and received since its last boot. */
 import type { Of } from '../../../../labs/09-mapreduce-gfs-bigtable/messages.ts';
 
+type OfType<Item extends { readonly message: unknown }, Type> = Item & { readonly message: Of<Item['message'], Type> };
+
 /** The messages of one type, the oldest first, each with its `from` or `to`. */
-export function ofType<Item extends { readonly message: { readonly type: string } }, Type extends string>(
+export const ofType = <Item extends { readonly message: { readonly type: string } }, Type extends string>(
   items: readonly Item[],
   type: Type,
-) {
-  return items.filter(({ message }) => message.type === type) as (Omit<Item, 'message'> & {
-    readonly message: Of<Item['message'], Type>;
-  })[];
-}
+) => items.filter((it): it is OfType<Item, Type> => it.message.type === type);
 
 export const messagesOf = <Message extends { readonly type: string }, Type extends string>(
   items: readonly { readonly message: Message }[],

@@ -37,6 +37,7 @@ export const disturbedAppends = lab.partB.storm({
   id: 'disturbed-appends',
   title: 'two crashes are aimed at one append; later, old messages and misrouted appends arrive again',
   seeds: 24,
+  features: ['least timeout', 'least lease', 'least replicas', 'most replicas', 'long silence'],
   properties: [...lab.gfsSafety, lab.clientsAnswered, lab.reReplicated].map(unscored),
   world: disturbedWorld,
 });

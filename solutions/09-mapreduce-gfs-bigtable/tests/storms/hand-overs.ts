@@ -81,6 +81,7 @@ export const handOvers = lab.partB.storm({
   id: 'hand-overs',
   title: 'a replica fails, and further faults are aimed at the steps of its replacement',
   seeds: 50,
+  features: ['least timeout', 'least lease', 'most drift', 'least replicas', 'most replicas', 'long silence'],
   properties: [...lab.gfsSafety.map(unscored), lab.clientsAnswered, lab.reReplicated],
   world: handOverWorld,
 });

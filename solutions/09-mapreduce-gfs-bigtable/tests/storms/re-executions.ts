@@ -58,6 +58,7 @@ export const reExecutions = lab.partA.storm({
   id: 're-executions',
   title: 'crashes and pauses are aimed again and again at the same few steps of a task',
   seeds: 30,
+  features: ['least blockSize', 'backups', 'long silence'],
   properties: [...lab.jobSafety.map(unscored), lab.jobFinishes],
   world,
 });

@@ -169,10 +169,13 @@ function recoveriesWorld(draw: Draw, { isSplit }: { isSplit: boolean }): Planned
   return worldOf(options, turns, isSplit ? [split, ...last] : last, draw);
 }
 
+const features = ['least lease', 'least memtableSize', 'least tablesMax', 'most tablesMax', 'long silence'];
+
 export const recoveries = lab.partC.storm({
   id: 'recoveries',
   title: 'servers take turns, and may be stopped at any step of their work or their recovery',
   seeds: 40,
+  features,
   properties: [...[...lab.tabletSafety, lab.replayBounded].map(unscored), lab.tabletAvailable],
   world: (draw) => recoveriesWorld(draw, { isSplit: false }),
 });
@@ -181,6 +184,7 @@ export const splitRecoveries = lab.partD.storm({
   id: 'split-recoveries',
   title: 'servers take turns, and may be stopped at any step of a split or a recovery',
   seeds: 30,
+  features,
   properties: [unscored(lab.splitLinearizable), lab.splitCompletes],
   world: (draw) => recoveriesWorld(draw, { isSplit: true }),
 });

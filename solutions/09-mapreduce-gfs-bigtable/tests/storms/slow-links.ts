@@ -2,13 +2,24 @@
  * A storm of part A in which links stay slow for most of the job. So every node acts on old news, and a message can
  * meet a worker at any stage of any later task.
  */
-import { type Draw, type Fault, type MessageFilter, type PlannedWorld, times, unscored } from '#course';
+import {
+  type Draw,
+  type Fault,
+  type Json,
+  type MessageFilter,
+  type NodeId,
+  type PlannedWorld,
+  times,
+  unscored,
+} from '#course';
 import * as lab from '#lab/09-mapreduce-gfs-bigtable';
 
 const { PERIOD } = lab;
 
 const TIMEOUT = lab.promises.timeout.from * PERIOD;
 const HEAL_AT = 45 * PERIOD;
+
+const fetchesFromAnother = (message: Json, from: NodeId, to: NodeId) => lab.isOfType('fetch')(message) && from !== to;
 
 function world(draw: Draw): PlannedWorld {
   const { pick, between, oneIn } = draw.sequence('slow links');
@@ -42,11 +53,23 @@ function world(draw: Draw): PlannedWorld {
       restartAfter: PERIOD / 100,
     }),
   );
+  const nth = pick([1, 2, 3]);
+  const bothEnds = (['sender', 'receiver'] as const).map(
+    (victim): Fault => ({
+      kind: 'triggered',
+      at: 0,
+      trigger: fetchesFromAnother,
+      nth,
+      victim,
+      fault: 'crash',
+      for: PERIOD / 100,
+    }),
+  );
   return {
     plan: {
       nodes: lab.jobNodes(job, options),
       network: { delay: lab.healthy(PERIOD), fifo: true, filters },
-      faults: restarts,
+      faults: [...restarts, ...(oneIn(2) ? bothEnds : [])],
       healAt: HEAL_AT,
       until: HEAL_AT + lab.timeToFinish(job, options, longest),
       endsWhen: lab.endsWithJobs(1, longest + PERIOD),
@@ -59,6 +82,7 @@ export const slowLinks = lab.partA.storm({
   id: 'slow-links',
   title: 'links stay slow, heartbeats arrive in bursts, and workers restart',
   seeds: 60,
+  features: ['least timeout', 'backups', 'steady slowness', 'long silence'],
   properties: [...lab.jobSafety, lab.jobFinishes].map(unscored),
   world,
 });

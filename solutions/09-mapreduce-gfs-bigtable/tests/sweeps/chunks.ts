@@ -62,7 +62,7 @@ function chunkWorld(options: GfsOptions, load: Load, healAt: number, ...more: Pa
   const { asks, probesAt } = load.until(healAt);
   const nodes = [{ id: 'p', role: 'scriptedClient' }, ...lab.gfsNodes(options, ['c1', 'c2'])];
   const plan = {
-    nodes: nodes.map((it) => ({ ...it, clock: { rate: it.id === 'm' ? 1 + drift : 1 - drift } })),
+    nodes: nodes.map((it) => ({ ...it, clock: { rate: it.id === 'm' ? 1 + options.drift : 1 - options.drift } })),
     network: { delay: PERIOD / 10, filters: load.filters ?? [] },
     requests: probes(probesAt, options.chunkservers),
     healAt,
@@ -71,6 +71,38 @@ function chunkWorld(options: GfsOptions, load: Load, healAt: number, ...more: Pa
   };
   return { plan: disturbed(plan, ...more), workload: lab.listedClients(asks) };
 }
+
+const limitsAt = (end: 'from' | 'to') =>
+  lab.gfsOptions(promises.replicas[end] + 1, promises.replicas[end], {
+    timeout: promises.timeout[end] * PERIOD,
+    lease: promises.lease[end] * PERIOD,
+    drift: promises.drift[end],
+  });
+
+export const slowNode = lab.partB.sweep({
+  id: 'slow-node',
+  title: 'one node is slow but steady for longer than a lease, while a replica may have to be replaced',
+  properties,
+  dimensions: {
+    slow: ['s1', 's3', 'm'],
+    'its delay in timeouts': [0.4, 1.2],
+    's2 is down': [false, true],
+    'timeout, lease, drift and replicas': [
+      { name: 'least', options: limitsAt('from') },
+      { name: 'most', options: limitsAt('to') },
+    ],
+  },
+  world({
+    slow,
+    'its delay in timeouts': timeouts,
+    's2 is down': isDown,
+    'timeout, lease, drift and replicas': { options },
+  }) {
+    const end = START + options.lease + options.timeout;
+    const slowness = conditions.slow(slow, timeouts * options.timeout).during(START, end);
+    return chunkWorld(options, steadyLoad, end, slowness, isDown ? conditions.down('s2').during(START, end) : {});
+  },
+});
 
 /** Long enough to notice that a replica is gone, and for its lease to end, in ms. */
 const REPAIR = 9 * PERIOD;
@@ -81,7 +113,7 @@ export const repairSteps = lab.partB.sweep({
   properties,
   dimensions: {
     replica: ['s1', 's2'],
-    message: ['newVersion', 'clone', 'copy', 'lease', 'write', 'written'].map(stepOf),
+    message: ['newVersion', 'clone', 'copy', 'lease'].map(stepOf),
     'held back': [false, true],
     meanwhile: [
       null,
@@ -92,14 +124,15 @@ export const repairSteps = lab.partB.sweep({
       conditions.cut({ from: 's3', to: 'm' }),
     ],
   },
-  skips: (it) => !it['held back'] && it.meanwhile === null,
+  // Without a stall, a long second fault is just another repair.
+  skips: (it) => !it['held back'] && !it.meanwhile?.name.endsWith('restarts'),
   world({ replica, message, 'held back': isHeld, meanwhile }) {
     const options = lab.gfsOptions(4, 2, { drift });
-    const { chunkservers, timeout } = options;
     // The replica returns while the repair is stuck, so the master may take it back.
     const outage = conditions.cut({ from: replica, to: 'm' }).during(START, START + REPAIR);
     const noticedAt = START + 2 * PERIOD;
-    const releasedAt = START + 2 * REPAIR;
+    const cloningAt = START + 5 * PERIOD;
+    const releasedAt = START + (isHeld ? 2 : 1) * REPAIR;
     const stall: MessageFilter = {
       where: message.matches,
       window: [noticedAt, START + REPAIR],
@@ -107,8 +140,8 @@ export const repairSteps = lab.partB.sweep({
     };
     const second =
       meanwhile !== null && 'during' in meanwhile
-        ? meanwhile.during(START + timeout, START + timeout + REPAIR)
-        : { faults: faultsAt(message, meanwhile, noticedAt, [...chunkservers, 'm']) };
+        ? meanwhile.during(cloningAt, cloningAt + REPAIR)
+        : { faults: faultsAt(message, meanwhile, noticedAt, [...options.chunkservers, 'm']) };
     const healAt = releasedAt + 4 * PERIOD;
     const world = chunkWorld(options, steadyLoad, healAt, outage, second, { filters: isHeld ? [stall] : [] });
     // Whatever the repair has left on the other servers shows only when the master has to choose among them.
@@ -149,8 +182,8 @@ const newMaster: Change = { name: 'the master restarts', of: (_, at) => masterRe
 /** The client asks again and again, so it has moved on to the next primary when the first answer arrives. */
 const slowAnswers: Load = {
   name: 'one append, whose answers are slow',
-  until: () => ({ asks: firstRequests, probesAt: [] }),
-  filters: [lab.taking({ type: 'appended' }, REPAIR + 2 * PERIOD)],
+  until: () => ({ asks: [{ at: PERIOD / 2, node: 'c1', type: 'append' }], probesAt: [] }),
+  filters: [lab.taking({ type: 'appended' }, REPAIR + 3 * PERIOD)],
 };
 
 export const oldMessages = lab.partB.sweep({
@@ -230,10 +263,15 @@ export const unequalReplicas = lab.partB.sweep({
   dimensions: {
     'misses the first writes': ['s2', 's3'],
     'misses the last writes': ['s2', 's3'],
-    'away after s1': ['s3', 's4'],
+    afterwards: [
+      { name: 's4 is away', away: 's4', secondCopy: 3 * PERIOD },
+      { name: 's3 is away, and a copy is late', away: 's3', secondCopy: 12 * PERIOD },
+    ],
     'a server that is away is': absences,
-    appends: [1, 3],
+    appends: [1, 2, 3, 4],
   },
+  skips: (it) =>
+    it.afterwards.away === 's3' && (it['misses the first writes'] !== 's3' || it['misses the last writes'] !== 's3'),
   world(it) {
     const { 'misses the first writes': behind, 'a server that is away is': absence } = it;
     const secondAt = START + REPAIR;
@@ -256,17 +294,21 @@ export const unequalReplicas = lab.partB.sweep({
     // The replica that is behind gets the new version first, and copies are slow. So both may be told to clone.
     const ahead = behind === 's2' ? 's3' : 's2';
     const lateVersion = conditions.cut({ from: 'm', to: ahead }).during(START, START + 4 * PERIOD);
-    const slowCopies = lab.taking({ type: 'copy', window: [START, secondAt] }, 2 * PERIOD);
+    const copies = { type: 'copy', window: [START, START + 7 * PERIOD] } as const;
+    const slowCopies = [
+      lab.taking({ ...copies, from: ahead }, it.afterwards.secondCopy),
+      lab.taking(copies, 3 * PERIOD),
+    ];
     return chunkWorld(
       lab.gfsOptions(4, 3, { drift }),
       load,
       settledAt + 2 * PERIOD,
       absence.of('s1').during(START, secondAt),
-      absence.of(it['away after s1']).during(secondAt, restartAt),
+      absence.of(it.afterwards.away).during(secondAt, settledAt),
       masterRestart(restartAt),
       lateVersion,
-      { filters: [writesLost(behind, START), writesLost(it['misses the last writes'], settledAt), slowCopies] },
-      repeated(['copy', 'written'], settledAt, PERIOD),
+      { filters: [writesLost(behind, START), writesLost(it['misses the last writes'], settledAt), ...slowCopies] },
+      repeated(['written'], settledAt, PERIOD),
     );
   },
 });

@@ -1,6 +1,6 @@
 /** Lab 09's sweeps: every combination of a few requests, conditions and options, in small and calm clusters. */
 import type { Test } from '#course';
-import { oldHeartbeats, oldMessages, repairSteps, unequalReplicas } from './chunks.ts';
+import { oldHeartbeats, oldMessages, repairSteps, slowNode, unequalReplicas } from './chunks.ts';
 import { jobSizes, jobSteps, lateShuffle, slowHeartbeats } from './jobs.ts';
 import { movesBack, slowServices, splitConditions, tabletConditions } from './tablet-conditions.ts';
 import { requestSequences, splitSteps } from './tablets.ts';
@@ -10,6 +10,7 @@ export const sweeps: readonly Test[] = [
   jobSteps,
   slowHeartbeats,
   lateShuffle,
+  slowNode,
   repairSteps,
   oldMessages,
   oldHeartbeats,

@@ -90,25 +90,35 @@ const slowCommits = lab.taking({ from: 'gfs' }, STAGE);
 
 export const slowHeartbeats = lab.partA.sweep({
   id: 'slow-heartbeats',
-  title: 'the coordinator hears late what w1 has done, and the other worker restarts at any moment',
+  title: 'the coordinator hears late what w1 has done, and a worker restarts at any moment',
   properties: rules,
   dimensions: {
-    maps: [1, 2, 3],
-    'w2 restarts at, in ms': times(18, (nth) => (14.5 + nth / 2) * PERIOD),
+    maps: [1, 2],
+    restarts: ['w1', 'w2'],
+    'at, in ms': times(38, (nth) => 1450 + 25 * nth),
+    'its next orders are late': [false, true],
   },
-  world({ maps, 'w2 restarts at, in ms': at }) {
+  skips({ maps, restarts: worker, 'at, in ms': at, 'its next orders are late': isLate }) {
+    // Each map task delays w1's first commit, which is the only step that leaves anything behind if w1 restarts.
+    const commitAt = 16 * PERIOD + maps * STAGE;
+    if (at >= commitAt + 1.6 * STAGE) return true;
+    return worker === 'w1' ? maps > 1 || at < commitAt : isLate;
+  },
+  world({ maps, restarts: worker, 'at, in ms': at, 'its next orders are late': isLate }) {
     const job = scatterJob(maps);
     const options = lab.jobOptions(job, 2, { reduces: 4, timeout: TIMEOUT, backups: true });
     const delay = 12 * PERIOD;
-    const world = jobWorld(job, options, STAGE, at + 2 * STAGE);
+    const world = jobWorld(job, options, STAGE, at + 3 * STAGE);
     const filters = [
       lab.taking({ from: 'w1', to: 'co' }, delay),
       lab.taking({ from: 'w2', to: 'w1' }, STAGE),
       slowCommits,
     ];
     // Otherwise w2 would finish the job alone.
-    const lateStart = conditions.down('w2').during(0, delay);
-    return { ...world, plan: disturbed(world.plan, { filters }, lateStart, crashOf(['w2'], PERIOD / 100)(at)) };
+    const lateStart = conditions.down('w2').during(PERIOD / 100, delay);
+    const restart = crashOf([worker], PERIOD / 100)(at);
+    const orders = isLate ? conditions.cut({ from: 'co', to: worker }, 'late').during(at, at + 1.5 * STAGE) : {};
+    return { ...world, plan: disturbed(world.plan, { filters }, lateStart, restart, orders) };
   },
 });
 
@@ -118,11 +128,12 @@ export const lateShuffle = lab.partA.sweep({
   properties: rules,
   dimensions: {
     'w1 crashes too': [false, true],
-    'they arrive at, in ms': times(18, (nth) => (14 + nth / 2) * PERIOD),
+    'they arrive at, in ms': times(24, (nth) => 1700 + 30 * nth),
   },
+  skips: (it) => !it['w1 crashes too'] && it['they arrive at, in ms'] > 2200,
   world({ 'w1 crashes too': isDownToo, 'they arrive at, in ms': at }) {
     const job = scatterJob(3);
-    const options = lab.jobOptions(job, 3, { reduces: 6, timeout: TIMEOUT });
+    const options = lab.jobOptions(job, 3, { reduces: 7, timeout: TIMEOUT });
     const world = jobWorld(job, options, STAGE, at + PERIOD);
     const crashAt = STAGE + 1.8 * PERIOD;
     const plan = disturbed(
@@ -131,7 +142,7 @@ export const lateShuffle = lab.partA.sweep({
       { filters: [slowCommits] },
       crashOf(['w3'])(crashAt),
       // It stays down until w2 has taken over its map task.
-      crashOf(isDownToo ? ['w1'] : [], 2 * TIMEOUT)(crashAt),
+      crashOf(isDownToo ? ['w1'] : [], 4 * TIMEOUT)(crashAt),
     );
     return { ...world, plan };
   },

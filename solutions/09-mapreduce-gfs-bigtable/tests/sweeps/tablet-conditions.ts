@@ -1,10 +1,10 @@
 /** The sweeps of parts C and D in which a server's links to Chubby and to the file system are slow or silent. */
 import {
+  type CaseOf,
   conditions,
   crashOf,
   type Disturbed,
   disturbed,
-  endsOf,
   type NodeId,
   type PlannedWorld,
   times,
@@ -24,37 +24,62 @@ const HEAD_START = 3 * PERIOD;
 const tabletRules = [...lab.tabletSafety, lab.replayBounded, lab.tabletAvailable];
 const splitRules = [lab.splitLinearizable, lab.splitCompletes];
 
+const heldBack = (what: 'calls' | 'replies', server: NodeId, service: NodeId) =>
+  conditions.cut(what === 'calls' ? { from: server, to: service } : { from: service, to: server }, 'late');
+
 const unheardByChubby = (server: NodeId, from: number, to: number) =>
-  conditions.cut({ from: server, to: 'chubby' }, 'late').during(from, to);
+  heldBack('calls', server, 'chubby').during(from, to);
 
 const restartOf = (servers: readonly NodeId[], at: number) => crashOf(servers, PERIOD / 100)(at);
 
-/** What happens to the messages between the server and one service, from the moment `start`. */
+const slowLink = (server: NodeId, service: NodeId, delay: number, window: readonly [number, number]) => [
+  lab.taking({ from: server, to: service, window }, delay),
+  lab.taking({ from: service, to: server, window }, delay),
+];
+
+/** What happens to the messages between a server and a service, and for how many leases. */
 interface LinkState {
   readonly name: string;
-  /** In ms. */
-  readonly duration: number;
-  readonly of: (server: NodeId, service: NodeId, start: number) => Partial<Disturbed>;
+  readonly leases: number;
+  readonly during: (server: NodeId, service: NodeId, from: number, to: number) => Partial<Disturbed>;
 }
 
-const healthy: LinkState = { name: 'healthy', duration: 0, of: () => ({}) };
+const healthy: LinkState = { name: 'healthy', leases: 0, during: () => ({}) };
 
-const held = (what: 'calls' | 'replies', duration: number): LinkState => ({
-  name: `${what} are held back for ${duration} ms`,
-  duration,
-  of(server, service, start) {
-    const link = what === 'calls' ? { from: server, to: service } : { from: service, to: server };
-    return conditions.cut(link, 'late').during(start, start + duration);
-  },
-});
+const slow: LinkState = {
+  name: 'slow but steady',
+  leases: 1.5,
+  during: (server, service, from, to) => ({ filters: slowLink(server, service, 2 * PERIOD, [from, to]) }),
+};
+
+const held = (leases: number): LinkState[] =>
+  (['calls', 'replies'] as const).map((what) => ({
+    name: `${what} are held back for ${leases} leases`,
+    leases,
+    during: (server, service, from, to) => heldBack(what, server, service).during(from, to),
+  }));
 
 /** Chubby's outages end before or after the file system's, so that the server hears of either first. */
-const [SHORT, MEDIUM, LONG] = [0.9 * LEASE, 1.5 * LEASE, 1.8 * LEASE];
-
-const links = {
-  Chubby: [healthy, ...[SHORT, LONG].flatMap((duration) => [held('calls', duration), held('replies', duration)])],
-  'file system': [healthy, held('calls', MEDIUM), held('replies', MEDIUM)],
+const outages = {
+  Chubby: [healthy, slow, ...held(0.9), ...held(1.8)],
+  'file system': [healthy, slow, ...held(1.5)],
 };
+
+const leaseAt = (end: 'from' | 'to') => {
+  const options = { lease: promises.lease[end] * PERIOD, drift: promises.drift[end] };
+  return { name: `${options.lease} ms, with drift ${options.drift}`, options };
+};
+
+const sizesOf = (memtableSize: number, tablesMax: number) => ({
+  name: `${memtableSize} and ${tablesMax}`,
+  options: { memtableSize, tablesMax },
+});
+
+const [shortLease, longLease] = [leaseAt('from'), leaseAt('to')];
+const smallMemtable = sizesOf(promises.memtableSize.from, promises.tablesMax.to);
+const largeMemtable = sizesOf(promises.memtableSize.to, promises.tablesMax.from);
+
+const limits = { lease: [shortLease, longLease], 'memtableSize and tablesMax': [smallMemtable, largeMemtable] };
 
 /** What a server is asked in the nth period of the outage. Each put has a column of its own. */
 interface Demand {
@@ -72,7 +97,9 @@ const once = (name: string, operation: lab.Operation): Demand => ({
 /** The faults end when the load's last round begins. The clock of `slowServer` is as slow as it may be. */
 function healingPlan(options: TabletOptions, load: lab.Load, slowServer?: NodeId): WorldPlan {
   return {
-    nodes: lab.tabletNodes(options).map((it) => (it.id === slowServer ? { ...it, clock: { rate: 1 - drift } } : it)),
+    nodes: lab
+      .tabletNodes(options)
+      .map((it) => (it.id === slowServer ? { ...it, clock: { rate: 1 - options.drift } } : it)),
     network: { delay: lab.healthy(PERIOD), fifo: true },
     healAt: load.lastAt,
     until: load.lastAt + 6 * options.lease + 20 * load.last.length * PERIOD,
@@ -96,7 +123,8 @@ interface Outage {
 /** Afterwards the row is written and read, and all servers restart, so their memory must agree with the files. */
 function outageWorld({ options, servers, demands, chubby, files, start, first, last }: Outage): PlannedWorld {
   const [holder] = servers;
-  const end = start + Math.max(chubby.duration, files.duration);
+  const endOf = ({ leases }: LinkState) => start + leases * options.lease;
+  const end = Math.max(endOf(chubby), endOf(files));
   const meanwhile = times(Math.ceil((end - start) / PERIOD), (nth) =>
     servers.flatMap((node, place) => {
       const at = start + (nth + 0.1 + 0.5 * place) * PERIOD;
@@ -115,26 +143,39 @@ function outageWorld({ options, servers, demands, chubby, files, start, first, l
   const plan = healingPlan(options, load, holder);
   // The servers ask for their first locks in the order of their names.
   const queue = options.servers.slice(1).map((it, place) => unheardByChubby(it, 0, place === 0 ? HEAD_START : start));
-  const outages = [chubby.of(holder, 'chubby', start), files.of(holder, 'gfs', start)];
+  const links = [
+    chubby.during(holder, 'chubby', start, endOf(chubby)),
+    files.during(holder, 'gfs', start, endOf(files)),
+  ];
   return {
-    plan: disturbed(plan, ...queue, ...outages, restartOf(options.servers, restartAt)),
+    plan: disturbed(plan, ...queue, ...links, restartOf(options.servers, restartAt)),
     workload: lab.clientsOf(undefined, options, load),
   };
+}
+
+/** A long lease makes a long run, so it meets only the slow links. They meet only steady puts, and each limit once. */
+function isLeftOut(it: CaseOf<typeof outages & typeof limits>, demand: Demand): boolean {
+  const links = [it.Chubby, it['file system']];
+  if (links.every((link) => link === healthy)) return true;
+  if (!links.includes(slow)) return it.lease === longLease;
+  return demand !== steadyPuts || (it.lease === longLease) !== (it['memtableSize and tablesMax'] === smallMemtable);
 }
 
 export const tabletConditions = lab.partC.sweep({
   id: 'tablet-conditions',
   title: 'the server that has the tablet loses touch with Chubby, the file system or both, and later all restart',
   properties: tabletRules,
-  dimensions: {
-    ...links,
-    't1 is asked for': [steadyGets, steadyPuts, once('one delete', remove('z'))],
-    memtableSize: endsOf(promises.memtableSize),
-  },
-  skips: (it) => it.Chubby === healthy && it['file system'] === healthy,
-  world: ({ Chubby: chubby, 'file system': files, 't1 is asked for': demand, memtableSize }) =>
+  dimensions: { ...outages, 't1 is asked for': [steadyGets, steadyPuts, once('one delete', remove('z'))], ...limits },
+  skips: (it) => isLeftOut(it, it['t1 is asked for']),
+  world: ({
+    Chubby: chubby,
+    'file system': files,
+    't1 is asked for': demand,
+    lease,
+    'memtableSize and tablesMax': sizes,
+  }) =>
     outageWorld({
-      options: lab.tabletOptions(2, { drift, memtableSize }),
+      options: lab.tabletOptions(2, { ...lease.options, ...sizes.options }),
       servers: ['t1', 't2'],
       demands: [demand, steadyPuts],
       chubby,
@@ -161,28 +202,34 @@ export const movesBack = lab.partC.sweep({
     ],
     'held back': ['calls', 'replies'] as const,
     'then t1 restarts': [false, true],
-    moves: [1, 2, 3],
+    'for so many moves': [0.7, 1, 2, 3],
   },
-  world({ 't1 is asked for': { operations }, 'held back': what, 'then t1 restarts': restarts, moves }) {
+  world({
+    't1 is asked for': { operations },
+    'held back': what,
+    'then t1 restarts': restarts,
+    'for so many moves': moves,
+  }) {
     const options = lab.tabletOptions(2, { drift });
     const askedAt = 4.5 * PERIOD;
-    const starts = times(moves, (nth) => askedAt + PERIOD + nth * MOVE);
+    const starts = times(Math.ceil(moves), (nth) => askedAt + PERIOD + nth * MOVE);
     const releasedAt = askedAt + PERIOD + moves * MOVE;
+    const end = askedAt + PERIOD + starts.length * MOVE;
     const atBoth = (at: number, operation: lab.Operation) => options.servers.map((node) => ({ at, node, operation }));
     const timed = [
       { at: askedAt - PERIOD, node: 't1', operation: put('z', 'before') },
       ...operations.map((operation) => ({ at: askedAt, node: 't1', operation })),
       ...starts.flatMap((start, nth) => atBoth(start + MOVE - PERIOD / 2, put('z', `move${nth + 1}`))),
-      ...atBoth(releasedAt + PERIOD, get('z')),
+      ...atBoth(end + PERIOD, get('z')),
     ];
-    const load = { timed, last: [get('z'), put('z', 'last'), get('z')], lastAt: releasedAt + 2 * PERIOD };
+    const load = { timed, last: [get('z'), put('z', 'last'), get('z')], lastAt: end + 2 * PERIOD };
     const plan = disturbed(
       healingPlan(options, load),
       unheardByChubby('t2', 0, HEAD_START),
-      held(what, releasedAt - askedAt).of('t1', 'gfs', askedAt),
+      heldBack(what, 't1', 'gfs').during(askedAt, releasedAt),
       restartOf(restarts ? ['t1'] : [], askedAt + PERIOD / 2),
       ...starts.map((start, nth) => unheardByChubby(nth % 2 === 0 ? 't1' : 't2', start, start + LEASE + 1.5 * PERIOD)),
-      restartOf(options.servers, releasedAt + 1.5 * PERIOD),
+      restartOf(options.servers, end + 1.5 * PERIOD),
     );
     return { plan, workload: lab.clientsOf(undefined, options, load) };
   },
@@ -199,14 +246,17 @@ export const splitConditions = lab.partD.sweep({
   title:
     'after a split, the new tablet’s server loses touch with Chubby, the file system or both, and later all restart',
   properties: splitRules,
-  dimensions: {
-    ...links,
-    't2 is asked for': [steadyPuts, once('one compaction', compact)],
-  },
-  skips: (it) => it.Chubby === healthy && it['file system'] === healthy,
-  world: ({ Chubby: chubby, 'file system': files, 't2 is asked for': demand }) =>
+  dimensions: { ...outages, 't2 is asked for': [steadyPuts, once('one compaction', compact)], ...limits },
+  skips: (it) => isLeftOut(it, it['t2 is asked for']),
+  world: ({
+    Chubby: chubby,
+    'file system': files,
+    't2 is asked for': demand,
+    lease,
+    'memtableSize and tablesMax': sizes,
+  }) =>
     outageWorld({
-      options: lab.tabletOptions(3, { drift }),
+      options: lab.tabletOptions(3, { ...lease.options, ...sizes.options }),
       servers: ['t2', 't3'],
       demands: [demand, steadyGets],
       chubby,
@@ -222,21 +272,22 @@ export const slowServices = lab.partD.sweep({
   title: 'after a split, t2 restarts, and its links to Chubby and to the file system stay slow',
   properties: splitRules,
   dimensions: {
-    'delay to Chubby in ms': [70, 120, 170, 240, 350],
-    'delay to the file system in ms': [10, 20, 45, 80, 130],
+    'delay to Chubby in ms': [70, 90, 110, 130, 170, 240, 350],
+    'delay to the file system, in % of that': [4, 10, 20, 50, 70],
     't1 is down': [false, true],
   },
-  world({ 'delay to Chubby in ms': toChubby, 'delay to the file system in ms': toFiles, 't1 is down': isAlone }) {
+  world({
+    'delay to Chubby in ms': toChubby,
+    'delay to the file system, in % of that': percent,
+    't1 is down': isAlone,
+  }) {
     const options = lab.tabletOptions(2, { drift });
     // By now the lock of a t1 that is down is free, so t2 may be granted both.
     const start = 4.5 * PERIOD + LEASE;
-    // Three round trips: to get a lock, to lose it, and to get it again.
-    const healAt = start + 6 * toChubby + 2 * PERIOD;
+    // If a round trip takes longer than a lease, there is also time to lose the lock and to get it again.
+    const roundTrips = 2 * toChubby > LEASE ? 4 : 3;
+    const healAt = start + roundTrips * 2 * toChubby + 2 * PERIOD;
     const window = [start, healAt] as const;
-    const slowLink = (service: NodeId, delay: number) => [
-      lab.taking({ from: 't2', to: service, window }, delay),
-      lab.taking({ from: service, to: 't2', window }, delay),
-    ];
     const meanwhile = times(Math.floor((healAt - start) / (2 * PERIOD)), (nth) => ({
       at: start + (2 * nth + 1.5) * PERIOD,
       operation: put('z', `c${nth}`),
@@ -246,7 +297,12 @@ export const slowServices = lab.partD.sweep({
     const plan = disturbed(
       healingPlan(options, load),
       unheardByChubby('t2', 0, HEAD_START),
-      { filters: [...slowLink('chubby', toChubby), ...slowLink('gfs', toFiles)] },
+      {
+        filters: [
+          ...slowLink('t2', 'chubby', toChubby, window),
+          ...slowLink('t2', 'gfs', (toChubby * percent) / 100, window),
+        ],
+      },
       crashOf(isAlone ? ['t1'] : [])(4 * PERIOD),
       restartOf(['t2'], start),
     );

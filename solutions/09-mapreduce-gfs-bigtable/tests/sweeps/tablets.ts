@@ -37,7 +37,8 @@ export const requestSequences = lab.partC.sweep({
     requests: sequencesOf(kindsOfWork, 1, 3),
     tablesMax: endsOf(promises.tablesMax),
   },
-  skips: (it) => it['at first'].length === 0 && it.tablesMax > promises.tablesMax.from,
+  // An empty tablet starts close to the lower limit, and one with two tables is close to the upper.
+  skips: (it) => (it['at first'].length === 0) !== (it.tablesMax === promises.tablesMax.from),
   world({ 'at first': first, requests, tablesMax }) {
     const options = lab.tabletOptions(2, { tablesMax });
     const last = [...operationsOf([...first, ...requests], 'c', options.memtableSize), ...reads];
@@ -58,7 +59,7 @@ export const splitSteps = lab.partD.sweep({
   title: 'a split meets one other request, its server is stopped at one of its steps, and both halves move',
   properties: [lab.splitLinearizable, lab.splitCompletes],
   dimensions: {
-    'at first': [[], [putTo('z')], [fillWith('z'), putTo('a')]],
+    'at first': [[], [fillWith('z'), putTo('a')]],
     'in flight': [null, putTo('z'), deleteOf('z'), compaction],
     'held back from': [null, ...cuts],
     'the successors': [[], [deleteOf('z'), compaction]],
