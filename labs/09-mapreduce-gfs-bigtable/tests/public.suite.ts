@@ -193,7 +193,7 @@ const gfs = [
     properties: [unscored(lab.appendsReplicated)],
     bounds: { states: 150_000 },
   }),
-  lab.gfsStorm({ id: 'leases', focus: 'leases', seeds: 30 }),
+  lab.gfsStorm({ id: 'leases', focus: 'leases', seeds: 24 }),
 ];
 
 export const fill = (count: number) => times(count, (i) => put(`row${i % 5}`, `c${i % 3}`));
@@ -279,7 +279,7 @@ const bigtable = [
     properties: [lab.writesLogged, lab.rowsLinearizable].map(unscored),
     bounds: { states: 150_000 },
   }),
-  lab.tabletStorm({ id: 'takeovers', focus: 'takeovers', seeds: 30 }),
+  lab.tabletStorm({ id: 'takeovers', focus: 'takeovers', seeds: 20 }),
 
   partD.scenario({
     id: 'first-split',

@@ -1,4 +1,4 @@
-/** Lab 09's hidden tests: scenarios for situations that a storm draws too rarely, and more storms. */
+/** Lab 09's hidden tests: scenarios for situations that a storm draws too rarely, more storms, and sweeps. */
 import type { Test } from '#course';
 import { emptyChunk, lateMessages, waitingOperations } from './scenarios/chunks.ts';
 import { repeatedCrashes, smallestJobs, workerCrashes } from './scenarios/jobs.ts';

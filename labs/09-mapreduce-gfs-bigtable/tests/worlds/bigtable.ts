@@ -39,6 +39,10 @@ export const tabletNodes = (options: TabletOptions): NodePlan[] => [
   { id: 'chubby', role: 'chubby', options: { lease: options.lease } },
 ];
 
+/** How long the operations of the last round may take after the faults have stopped, in ms. */
+export const timeToServe = ({ lease, period }: TabletOptions, last: readonly Operation[]): number =>
+  6 * lease + 20 * last.length * period;
+
 /** A healthy world in which the operations in `last` run one after another. */
 export function calmTablet(options: TabletOptions, last: readonly Operation[], more: Partial<Load> = {}): PlannedWorld {
   const load = { timed: [], last, lastAt: 5 * PERIOD, ...more };
@@ -295,7 +299,7 @@ function tabletWorld(draw: Draw, focus: Focus): PlannedWorld {
       faults,
       healAt,
       up: ['gfs', 'chubby', ...survivors],
-      until: healAt + 6 * lease + 20 * last.length * period,
+      until: healAt + timeToServe(options, last),
       endsWhen: endsWith(load, 0),
     },
     workload: clientsOf(draw, options, load),

@@ -107,7 +107,7 @@ export function worldOf(
       network: { delay: lab.healthy(PERIOD), fifo: true, filters },
       faults,
       healAt,
-      until: healAt + 6 * options.lease + 20 * last.length * PERIOD,
+      until: healAt + lab.timeToServe(options, last),
       endsWhen: lab.endsWith(load, 0),
     },
     workload: lab.clientsOf(undefined, options, load),

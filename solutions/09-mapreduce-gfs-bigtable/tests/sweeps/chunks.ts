@@ -3,7 +3,6 @@ import { conditions, crashOf, type Disturbed, disturbed, type MessageFilter, typ
 import * as lab from '#lab/09-mapreduce-gfs-bigtable';
 import type { GfsOptions } from '../../../../labs/09-mapreduce-gfs-bigtable/messages.ts';
 import { probes } from '../storms/probes.ts';
-import { faultsAt, isAway, restarts, stepOf } from './steps.ts';
 
 const { PERIOD, promises } = lab;
 
@@ -107,45 +106,59 @@ export const slowNode = lab.partB.sweep({
 /** Long enough to notice that a replica is gone, and for its lease to end, in ms. */
 const REPAIR = 9 * PERIOD;
 
+/** A fault that waits for the first message of this type from `at` on, because designs differ in their timing. */
+interface SecondFault {
+  readonly name: string;
+  readonly of: (type: string, at: number) => Partial<Disturbed>;
+}
+
+const restartsOrCutOff = (['sender', 'receiver'] as const).flatMap((victim) =>
+  (['crash', 'partition'] as const).map(
+    (fault): SecondFault => ({
+      name: `its ${victim} ${fault === 'crash' ? 'restarts' : 'is cut off'}`,
+      of(type, at) {
+        const duration = fault === 'crash' ? PERIOD / 100 : REPAIR;
+        return { faults: [{ kind: 'triggered', at, trigger: lab.isOfType(type), victim, fault, for: duration }] };
+      },
+    }),
+  ),
+);
+
+/** It strikes when the spare has been chosen. */
+const spareUnheard: SecondFault = {
+  name: 'the master stops hearing the spare s3',
+  of: (_, at) => conditions.cut({ from: 's3', to: 'm' }).during(at + 3 * PERIOD, at + 3 * PERIOD + REPAIR),
+};
+
 export const repairSteps = lab.partB.sweep({
   id: 'repair-steps',
   title: 'one step of replacing a replica stalls or meets a second fault, and later the other replica dies',
   properties,
   dimensions: {
-    replica: ['s1', 's2'],
-    message: ['newVersion', 'clone', 'copy', 'lease'].map(stepOf),
+    replaced: ['s1', 's2'],
+    message: ['newVersion', 'clone', 'copy', 'lease'],
     'held back': [false, true],
-    meanwhile: [
-      null,
-      restarts('sender'),
-      restarts('receiver'),
-      isAway('sender', 'partition', REPAIR),
-      isAway('receiver', 'partition', REPAIR),
-      conditions.cut({ from: 's3', to: 'm' }),
-    ],
+    meanwhile: [null, ...restartsOrCutOff, spareUnheard],
   },
   // Without a stall, a long second fault is just another repair.
   skips: (it) => !it['held back'] && !it.meanwhile?.name.endsWith('restarts'),
-  world({ replica, message, 'held back': isHeld, meanwhile }) {
+  world({ replaced, message: type, 'held back': isHeld, meanwhile }) {
     const options = lab.gfsOptions(4, 2, { drift });
     // The replica returns while the repair is stuck, so the master may take it back.
-    const outage = conditions.cut({ from: replica, to: 'm' }).during(START, START + REPAIR);
+    const outage = conditions.cut({ from: replaced, to: 'm' }).during(START, START + REPAIR);
     const noticedAt = START + 2 * PERIOD;
-    const cloningAt = START + 5 * PERIOD;
     const releasedAt = START + (isHeld ? 2 : 1) * REPAIR;
     const stall: MessageFilter = {
-      where: message.matches,
+      type,
       window: [noticedAt, START + REPAIR],
       then: { kind: 'hold', until: releasedAt },
     };
-    const second =
-      meanwhile !== null && 'during' in meanwhile
-        ? meanwhile.during(cloningAt, cloningAt + REPAIR)
-        : { faults: faultsAt(message, meanwhile, noticedAt, [...options.chunkservers, 'm']) };
-    const healAt = releasedAt + 4 * PERIOD;
-    const world = chunkWorld(options, steadyLoad, healAt, outage, second, { filters: isHeld ? [stall] : [] });
+    const second = meanwhile?.of(type, noticedAt) ?? {};
+    const world = chunkWorld(options, steadyLoad, releasedAt + 4 * PERIOD, outage, second, {
+      filters: isHeld ? [stall] : [],
+    });
     // Whatever the repair has left on the other servers shows only when the master has to choose among them.
-    const other = options.replicas.find((it) => it !== replica);
+    const other = options.replicas.find((it) => it !== replaced);
     const up = world.plan.nodes.flatMap(({ id }) => (id === other ? [] : id));
     return { ...world, plan: { ...world.plan, up } };
   },

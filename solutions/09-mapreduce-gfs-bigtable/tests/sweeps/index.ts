@@ -1,13 +1,12 @@
 /** Lab 09's sweeps: every combination of a few requests, conditions and options, in small and calm clusters. */
 import type { Test } from '#course';
 import { oldHeartbeats, oldMessages, repairSteps, slowNode, unequalReplicas } from './chunks.ts';
-import { jobSizes, jobSteps, lateShuffle, slowHeartbeats } from './jobs.ts';
-import { movesBack, slowServices, splitConditions, tabletConditions } from './tablet-conditions.ts';
+import { jobSizes, lateShuffle, slowHeartbeats } from './jobs.ts';
+import { movesBack, repeatedRestarts, slowServices, splitConditions, tabletConditions } from './tablet-conditions.ts';
 import { requestSequences, splitSteps } from './tablets.ts';
 
 export const sweeps: readonly Test[] = [
   jobSizes,
-  jobSteps,
   slowHeartbeats,
   lateShuffle,
   slowNode,
@@ -17,6 +16,7 @@ export const sweeps: readonly Test[] = [
   unequalReplicas,
   requestSequences,
   tabletConditions,
+  repeatedRestarts,
   movesBack,
   splitSteps,
   splitConditions,

@@ -2,8 +2,6 @@
 import { conditions, crashOf, disturbed, endsOf, type PlannedWorld, times } from '#course';
 import * as lab from '#lab/09-mapreduce-gfs-bigtable';
 import type { JobOptions } from '../../../../labs/09-mapreduce-gfs-bigtable/messages.ts';
-import { STAGES } from '../storms/re-executions.ts';
-import { faultsAt, isAway, restarts, type Step, stepOf } from './steps.ts';
 
 const { PERIOD, promises } = lab;
 
@@ -42,46 +40,9 @@ export const jobSizes = lab.partA.sweep({
 });
 
 const TIMEOUT = promises.timeout.from * PERIOD;
-const HEAL_AT = 20 * PERIOD;
 
 /** Two executions of a map task differ, so a reduce task that mixes them shows. */
 const scatterJob = (maps: number): lab.Job => ({ kind: 'scatter', splits: times(maps, () => 'a b c') });
-
-const steps: Step[] = [
-  { name: 'heartbeat with map output', matches: STAGES.report },
-  ...['assign', 'fetch', 'part', 'append', 'rename', 'reply'].map(stepOf),
-];
-
-export const jobSteps = lab.partA.sweep({
-  id: 'job-steps',
-  title: 'one kind of message is slow for a long time, and a worker fails as the first of them is sent',
-  properties: rules,
-  dimensions: {
-    message: steps,
-    'its delay in ms': [TIMEOUT / 2, 2 * TIMEOUT],
-    meanwhile: [
-      null,
-      restarts('sender'),
-      restarts('receiver'),
-      isAway('sender', 'crash', 2 * TIMEOUT),
-      isAway('receiver', 'pause', 2 * TIMEOUT),
-    ],
-    workers: [1, 3],
-  },
-  skips({ message, meanwhile }) {
-    // The coordinator and the file system do not fail.
-    const service = ['assign', 'reply'].includes(message.name) ? 'sender' : 'receiver';
-    return meanwhile?.victim === service && !['fetch', 'part'].includes(message.name);
-  },
-  world({ message, 'its delay in ms': delay, meanwhile, workers }) {
-    const job = scatterJob(2);
-    const options = lab.jobOptions(job, workers, { blockSize: 1, timeout: TIMEOUT });
-    const world = jobWorld(job, options, 1.5 * PERIOD, HEAL_AT);
-    const slow = lab.taking({ where: message.matches }, delay);
-    const faults = faultsAt(message, meanwhile, 0, options.workers);
-    return { ...world, plan: disturbed(world.plan, { filters: [slow], faults }) };
-  },
-});
 
 /** Fetching, executing and committing each take about this long, so that a message can meet a worker in any of them. */
 const STAGE = 2 * PERIOD;

@@ -5,6 +5,7 @@ import {
   crashOf,
   type Disturbed,
   disturbed,
+  endsOf,
   type NodeId,
   type PlannedWorld,
   times,
@@ -102,7 +103,7 @@ function healingPlan(options: TabletOptions, load: lab.Load, slowServer?: NodeId
       .map((it) => (it.id === slowServer ? { ...it, clock: { rate: 1 - options.drift } } : it)),
     network: { delay: lab.healthy(PERIOD), fifo: true },
     healAt: load.lastAt,
-    until: load.lastAt + 6 * options.lease + 20 * load.last.length * PERIOD,
+    until: load.lastAt + lab.timeToServe(options, load.last),
     endsWhen: lab.endsWith(load, 0),
   };
 }
@@ -186,6 +187,23 @@ export const tabletConditions = lab.partC.sweep({
     }),
 });
 
+export const repeatedRestarts = lab.partC.sweep({
+  id: 'repeated-restarts',
+  title: 'the server that has the tablet restarts after every put, always at the same step',
+  properties: tabletRules,
+  dimensions: { 'ms after the put': [2, 12, 22], tablesMax: endsOf(promises.tablesMax) },
+  world({ 'ms after the put': after, tablesMax }) {
+    const options = lab.tabletOptions(2, { tablesMax });
+    // Enough for a log that is too long to replay, if no boot writes it out.
+    const moments = times(4 * options.memtableSize + 1, (nth) => (4.5 + 1.5 * nth) * PERIOD);
+    const timed = moments.map((at, nth) => ({ at, node: 't1', operation: put('z', `c${nth}`) }));
+    const load = { timed, last: [get('z')], lastAt: Math.max(...moments) + PERIOD };
+    const restarts = moments.map((at) => restartOf(['t1'], at + after));
+    const plan = disturbed(healingPlan(options, load), unheardByChubby('t2', 0, HEAD_START), ...restarts);
+    return { plan, workload: lab.clientsOf(undefined, options, load) };
+  },
+});
+
 /** Long enough for a lock to become free, and for the other server to load the tablet, in ms. */
 const MOVE = LEASE + 3 * PERIOD;
 
@@ -247,7 +265,15 @@ export const splitConditions = lab.partD.sweep({
     'after a split, the new tablet’s server loses touch with Chubby, the file system or both, and later all restart',
   properties: splitRules,
   dimensions: { ...outages, 't2 is asked for': [steadyPuts, once('one compaction', compact)], ...limits },
-  skips: (it) => isLeftOut(it, it['t2 is asked for']),
+  skips(it) {
+    // Part C has steady puts while messages are held back, and a compaction does not depend on the memtable's size.
+    const demand = it['t2 is asked for'];
+    const isHeldOnly = it.Chubby !== slow && it['file system'] !== slow;
+    return (
+      isLeftOut(it, demand) ||
+      (isHeldOnly && (demand === steadyPuts || it['memtableSize and tablesMax'] === largeMemtable))
+    );
+  },
   world: ({
     Chubby: chubby,
     'file system': files,
@@ -281,7 +307,7 @@ export const slowServices = lab.partD.sweep({
     'delay to the file system, in % of that': percent,
     't1 is down': isAlone,
   }) {
-    const options = lab.tabletOptions(2, { drift });
+    const options = lab.tabletOptions(2, { drift, memtableSize: promises.memtableSize.to });
     // By now the lock of a t1 that is down is free, so t2 may be granted both.
     const start = 4.5 * PERIOD + LEASE;
     // If a round trip takes longer than a lease, there is also time to lose the lock and to get it again.

@@ -33,16 +33,19 @@ export const requestSequences = lab.partC.sweep({
   title: 'a few requests arrive one after another, without faults',
   properties: [...lab.tabletSafety, lab.compactionPurges, lab.tablesBounded, lab.tabletAvailable],
   dimensions: {
-    'at first': [[], [fillWith('a'), fillWith('z')]],
+    'at first': [[], [fillWith('a'), fillWith('z'), fillWith('a')]],
     requests: sequencesOf(kindsOfWork, 1, 3),
     tablesMax: endsOf(promises.tablesMax),
   },
-  // An empty tablet starts close to the lower limit, and one with two tables is close to the upper.
-  skips: (it) => (it['at first'].length === 0) !== (it.tablesMax === promises.tablesMax.from),
+  // Only a tablet that already has tables gets near the upper limit, and there two requests are enough.
+  skips: ({ 'at first': first, requests, tablesMax }) =>
+    tablesMax === promises.tablesMax.from ? first.length > 0 : first.length === 0 || requests.length > 2,
   world({ 'at first': first, requests, tablesMax }) {
     const options = lab.tabletOptions(2, { tablesMax });
     const last = [...operationsOf([...first, ...requests], 'c', options.memtableSize), ...reads];
-    return lab.calmTablet(options, last, { lastAt: PERIOD });
+    const lastAt = 5 * PERIOD;
+    const world = lab.calmTablet(options, last, { lastAt });
+    return { ...world, plan: { ...world.plan, until: lastAt + lab.timeToServe(options, last) } };
   },
 });
 
