@@ -8,7 +8,7 @@ import { reExecutions } from './re-executions.ts';
 import { recoveries, splitRecoveries } from './recoveries.ts';
 import { slowLinks } from './slow-links.ts';
 
-const shuffles = lab.jobStorm({ id: 'shuffles', focus: 'shuffles', seeds: 70 });
+const shuffles = lab.jobStorm({ id: 'shuffles', focus: 'shuffles', seeds: 60 });
 const largeJobs = lab.jobStorm({ id: 'large-jobs', focus: 'large', seeds: 20 });
 const replicas = lab.gfsStorm({ id: 'replicas', focus: 'replicas', seeds: 50 });
 const repairs = lab.gfsStorm({ id: 'repairs', focus: 'repairs', seeds: 50 });

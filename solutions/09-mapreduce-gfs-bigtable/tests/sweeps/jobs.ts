@@ -73,6 +73,8 @@ export const slowHeartbeats = lab.partA.sweep({
     const filters = [
       lab.taking({ from: 'w1', to: 'co' }, delay),
       lab.taking({ from: 'w2', to: 'w1' }, STAGE),
+      // After a restart, the old replies may arrive before or after w1 has fetched its input again.
+      lab.taking({ from: 'gfs', to: 'w1' }, worker === 'w1' ? 2 * STAGE : STAGE),
       slowCommits,
     ];
     // Otherwise w2 would finish the job alone.
