@@ -58,14 +58,29 @@ export const slowHeartbeats = lab.partA.sweep({
     restarts: ['w1', 'w2'],
     'at, in ms': times(38, (nth) => 1450 + 25 * nth),
     'its next orders are late': [false, true],
+    // After a restart, the old replies may arrive before or after w1 has fetched its input again.
+    'replies to w1 take, in ms': [STAGE, 2 * STAGE],
   },
-  skips({ maps, restarts: worker, 'at, in ms': at, 'its next orders are late': isLate }) {
+  skips({
+    maps,
+    restarts: worker,
+    'at, in ms': at,
+    'its next orders are late': isLate,
+    'replies to w1 take, in ms': replyDelay,
+  }) {
+    if (replyDelay > STAGE && (worker !== 'w1' || isLate)) return true;
     // Each map task delays w1's first commit, which is the only step that leaves anything behind if w1 restarts.
     const commitAt = 16 * PERIOD + maps * STAGE;
     if (at >= commitAt + 1.6 * STAGE) return true;
     return worker === 'w1' ? maps > 1 || at < commitAt : isLate;
   },
-  world({ maps, restarts: worker, 'at, in ms': at, 'its next orders are late': isLate }) {
+  world({
+    maps,
+    restarts: worker,
+    'at, in ms': at,
+    'its next orders are late': isLate,
+    'replies to w1 take, in ms': replyDelay,
+  }) {
     const job = scatterJob(maps);
     const options = lab.jobOptions(job, 2, { reduces: 4, timeout: TIMEOUT, backups: true });
     const delay = 12 * PERIOD;
@@ -73,8 +88,7 @@ export const slowHeartbeats = lab.partA.sweep({
     const filters = [
       lab.taking({ from: 'w1', to: 'co' }, delay),
       lab.taking({ from: 'w2', to: 'w1' }, STAGE),
-      // After a restart, the old replies may arrive before or after w1 has fetched its input again.
-      lab.taking({ from: 'gfs', to: 'w1' }, worker === 'w1' ? 2 * STAGE : STAGE),
+      lab.taking({ from: 'gfs', to: 'w1' }, replyDelay),
       slowCommits,
     ];
     // Otherwise w2 would finish the job alone.
