@@ -61,6 +61,7 @@ function world(draw: Draw): PlannedWorld {
       trigger: fetchesFromAnother,
       nth,
       victim,
+      among: workers, // a design may fetch through the coordinator, which never crashes
       fault: 'crash',
       for: PERIOD / 100,
     }),

@@ -109,16 +109,17 @@ const REPAIR = 9 * PERIOD;
 /** A fault that waits for the first message of this type from `at` on, because designs differ in their timing. */
 interface SecondFault {
   readonly name: string;
-  readonly of: (type: string, at: number) => Partial<Disturbed>;
+  readonly of: (type: string, at: number, among: readonly string[]) => Partial<Disturbed>;
 }
 
 const restartsOrCutOff = (['sender', 'receiver'] as const).flatMap((victim) =>
   (['crash', 'partition'] as const).map(
     (fault): SecondFault => ({
       name: `its ${victim} ${fault === 'crash' ? 'restarts' : 'is cut off'}`,
-      of(type, at) {
+      of(type, at, among) {
         const duration = fault === 'crash' ? PERIOD / 100 : REPAIR;
-        return { faults: [{ kind: 'triggered', at, trigger: lab.isOfType(type), victim, fault, for: duration }] };
+        const trigger = lab.isOfType(type);
+        return { faults: [{ kind: 'triggered', at, trigger, victim, among, fault, for: duration }] };
       },
     }),
   ),
@@ -153,7 +154,8 @@ export const repairSteps = lab.partB.sweep({
       window: [noticedAt, START + REPAIR],
       then: { kind: 'hold', until: releasedAt },
     };
-    const second = meanwhile?.of(type, noticedAt) ?? {};
+    // A design may also send these messages to its clients, which never crash.
+    const second = meanwhile?.of(type, noticedAt, [options.master, ...options.chunkservers]) ?? {};
     const world = chunkWorld(options, steadyLoad, releasedAt + 4 * PERIOD, outage, second, {
       filters: isHeld ? [stall] : [],
     });
