@@ -13,6 +13,7 @@ import {
 } from '#course';
 import * as lab from '#lab/09-mapreduce-gfs-bigtable';
 import type { TabletOptions } from '../../../../labs/09-mapreduce-gfs-bigtable/messages.ts';
+import { afterSplit } from './tablets.ts';
 
 const { PERIOD, compact, get, promises, put, remove, split } = lab;
 
@@ -257,7 +258,6 @@ const earlySplit = [
   { at: 2.5 * PERIOD, node: 't1', operation: put('z', 'first') },
   { at: 3 * PERIOD, node: 't1', operation: split },
 ];
-const afterSplit = [split, get('a'), get('z')];
 
 export const splitConditions = lab.partD.sweep({
   id: 'split-conditions',

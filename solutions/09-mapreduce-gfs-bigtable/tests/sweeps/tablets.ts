@@ -55,7 +55,8 @@ const cuts = [
   { name: 'a manifest', match: WORK_CUTS.manifest },
 ];
 
-const lastRound = [...reads, ...ROWS.flatMap((row) => [put(row, 'last'), get(row)])];
+/** Each row is read twice. Otherwise a server that changes tablets between two gets would seem to have both. */
+export const afterSplit = [split, ...reads, ...ROWS.flatMap((row) => [put(row, 'last'), get(row)])];
 
 export const splitSteps = lab.partD.sweep({
   id: 'split-steps',
@@ -90,6 +91,6 @@ export const splitSteps = lab.partD.sweep({
       },
       { servers: ['t2', 't3'], batches: [reads, ...oneByOne(operationsOf(later, 'd', memtableSize))] },
     ];
-    return worldOf(options, turns, [split, ...lastRound]);
+    return worldOf(options, turns, afterSplit);
   },
 });
