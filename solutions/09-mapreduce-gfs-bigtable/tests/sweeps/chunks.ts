@@ -83,16 +83,16 @@ export const slowNode = lab.partB.sweep({
   title: 'one node is slow but steady for longer than a lease, while a replica may have to be replaced',
   properties,
   dimensions: {
-    slow: ['s1', 's3', 'm'],
+    'slow node': ['s1', 's3', 'm'],
     'its delay in timeouts': [0.4, 1.2],
     's2 is down': [false, true],
     'timeout, lease, drift and replicas': [
-      { name: 'least', options: limitsAt('from') },
-      { name: 'most', options: limitsAt('to') },
+      { name: 'their minimums', options: limitsAt('from') },
+      { name: 'their maximums', options: limitsAt('to') },
     ],
   },
   world({
-    slow,
+    'slow node': slow,
     'its delay in timeouts': timeouts,
     's2 is down': isDown,
     'timeout, lease, drift and replicas': { options },
@@ -136,14 +136,14 @@ export const repairSteps = lab.partB.sweep({
   title: 'one step of replacing a replica stalls or meets a second fault, and later the other replica dies',
   properties,
   dimensions: {
-    replaced: ['s1', 's2'],
+    'replaced replica': ['s1', 's2'],
     message: ['newVersion', 'clone', 'copy', 'lease'],
     'held back': [false, true],
-    meanwhile: [null, ...restartsOrCutOff, spareUnheard],
+    'second fault': [null, ...restartsOrCutOff, spareUnheard],
   },
   // Without a stall, a long second fault is just another repair.
-  skips: (it) => !it['held back'] && !it.meanwhile?.name.endsWith('restarts'),
-  world({ replaced, message: type, 'held back': isHeld, meanwhile }) {
+  skips: (it) => !it['held back'] && !it['second fault']?.name.endsWith('restarts'),
+  world({ 'replaced replica': replaced, message: type, 'held back': isHeld, 'second fault': meanwhile }) {
     const options = lab.gfsOptions(4, 2, { drift });
     // The replica returns while the repair is stuck, so the master may take it back.
     const outage = conditions.cut({ from: replaced, to: 'm' }).during(START, START + REPAIR);
@@ -214,12 +214,12 @@ export const oldMessages = lab.partB.sweep({
       [away('s2'), newMaster],
       [away('s2'), away('s1', 4 * PERIOD)],
     ],
-    'a server that is away is': absences,
+    'kind of absence': absences,
     chunkservers: [3, 4],
     load: [readsOnly, steadyLoad, slowAnswers],
   },
   skips: ({ changes: [first], load }) => load === slowAnswers && !first?.name.startsWith('s1'),
-  world({ changes, 'a server that is away is': absence, chunkservers, load }) {
+  world({ changes, 'kind of absence': absence, chunkservers, load }) {
     const options = lab.gfsOptions(chunkservers, 2, { drift });
     const settledAt = START + 2 * REPAIR;
     const healAt = settledAt + 2 * options.lease;
@@ -242,12 +242,12 @@ export const oldMessages = lab.partB.sweep({
 
 export const oldHeartbeats = lab.partB.sweep({
   id: 'old-heartbeats',
-  title: 'a secondary dies, and then the master hears only old copies of the primary’s heartbeats',
+  title: 'a secondary is down, and then the master hears only old copies of the primary’s heartbeats',
   properties,
   dimensions: {
-    'heartbeats are repeated after, in ms': [700, 800, 900],
-    'leases are repeated after, in ms': [450, 550, 650],
-    'new heartbeats are lost from, in ms': [750, 900],
+    'ms until a heartbeat is repeated': [700, 800, 900],
+    'ms until a lease is repeated': [450, 550, 650],
+    'ms until new heartbeats are lost': [750, 900],
   },
   world(it) {
     const healAt = START + REPAIR;
@@ -260,11 +260,11 @@ export const oldHeartbeats = lab.partB.sweep({
       steadyLoad,
       healAt,
       conditions.down('s2').during(START, healAt),
-      conditions.cut({ from: 's1', to: 'm' }).during(it['new heartbeats are lost from, in ms'], healAt),
+      conditions.cut({ from: 's1', to: 'm' }).during(it['ms until new heartbeats are lost'], healAt),
       {
         filters: [
-          echo('heartbeat', it['heartbeats are repeated after, in ms']),
-          echo('lease', it['leases are repeated after, in ms']),
+          echo('heartbeat', it['ms until a heartbeat is repeated']),
+          echo('lease', it['ms until a lease is repeated']),
         ],
       },
     );
@@ -276,19 +276,20 @@ export const unequalReplicas = lab.partB.sweep({
   title: 'one secondary misses the primary’s last writes, replicas are replaced, and old messages arrive again',
   properties,
   dimensions: {
-    'misses the first writes': ['s2', 's3'],
-    'misses the last writes': ['s2', 's3'],
+    'server that misses the first writes': ['s2', 's3'],
+    'server that misses the last writes': ['s2', 's3'],
     afterwards: [
       { name: 's4 is away', away: 's4', secondCopy: 3 * PERIOD },
       { name: 's3 is away, and a copy is late', away: 's3', secondCopy: 12 * PERIOD },
     ],
-    'a server that is away is': absences,
+    'kind of absence': absences,
     appends: [1, 2, 3, 4],
   },
   skips: (it) =>
-    it.afterwards.away === 's3' && (it['misses the first writes'] !== 's3' || it['misses the last writes'] !== 's3'),
+    it.afterwards.away === 's3' &&
+    (it['server that misses the first writes'] !== 's3' || it['server that misses the last writes'] !== 's3'),
   world(it) {
-    const { 'misses the first writes': behind, 'a server that is away is': absence } = it;
+    const { 'server that misses the first writes': behind, 'kind of absence': absence } = it;
     const secondAt = START + REPAIR;
     const restartAt = secondAt + 7 * PERIOD;
     // A master that has forgotten its primary may have chosen s1 again, whose offsets may be free again.
@@ -322,7 +323,13 @@ export const unequalReplicas = lab.partB.sweep({
       absence.of(it.afterwards.away).during(secondAt, settledAt),
       masterRestart(restartAt),
       lateVersion,
-      { filters: [writesLost(behind, START), writesLost(it['misses the last writes'], settledAt), ...slowCopies] },
+      {
+        filters: [
+          writesLost(behind, START),
+          writesLost(it['server that misses the last writes'], settledAt),
+          ...slowCopies,
+        ],
+      },
       repeated(['written'], settledAt, PERIOD),
     );
   },

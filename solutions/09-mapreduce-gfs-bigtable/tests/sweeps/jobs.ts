@@ -51,22 +51,22 @@ const slowCommits = lab.taking({ from: 'gfs' }, STAGE);
 
 export const slowHeartbeats = lab.partA.sweep({
   id: 'slow-heartbeats',
-  title: 'the coordinator hears late what w1 has done, and a worker restarts at any moment',
+  title: 'the coordinator hears late what w1 has done, and a worker restarts',
   properties: rules,
   dimensions: {
     maps: [1, 2],
-    restarts: ['w1', 'w2'],
-    'at, in ms': times(38, (nth) => 1450 + 25 * nth),
-    'its next orders are late': [false, true],
+    'restarted worker': ['w1', 'w2'],
+    'time of the restart in ms': times(38, (nth) => 1450 + 25 * nth),
+    'the coordinator’s next messages to it are late': [false, true],
     // After a restart, the old replies may arrive before or after w1 has fetched its input again.
-    'replies to w1 take, in ms': [STAGE, 2 * STAGE],
+    'delay of replies to w1 in ms': [STAGE, 2 * STAGE],
   },
   skips({
     maps,
-    restarts: worker,
-    'at, in ms': at,
-    'its next orders are late': isLate,
-    'replies to w1 take, in ms': replyDelay,
+    'restarted worker': worker,
+    'time of the restart in ms': at,
+    'the coordinator’s next messages to it are late': isLate,
+    'delay of replies to w1 in ms': replyDelay,
   }) {
     if (replyDelay > STAGE && (worker !== 'w1' || isLate)) return true;
     // Each map task delays w1's first commit, which is the only step that leaves anything behind if w1 restarts.
@@ -76,10 +76,10 @@ export const slowHeartbeats = lab.partA.sweep({
   },
   world({
     maps,
-    restarts: worker,
-    'at, in ms': at,
-    'its next orders are late': isLate,
-    'replies to w1 take, in ms': replyDelay,
+    'restarted worker': worker,
+    'time of the restart in ms': at,
+    'the coordinator’s next messages to it are late': isLate,
+    'delay of replies to w1 in ms': replyDelay,
   }) {
     const job = scatterJob(maps);
     const options = lab.jobOptions(job, 2, { reduces: 4, timeout: TIMEOUT, backups: true });
@@ -101,14 +101,14 @@ export const slowHeartbeats = lab.partA.sweep({
 
 export const lateShuffle = lab.partA.sweep({
   id: 'late-shuffle',
-  title: 'w3 crashes during the shuffle, and what it has sent to w1 arrives at any moment of w1’s later tasks',
+  title: 'w3 crashes during the shuffle, and what it has sent to w1 arrives during a later task',
   properties: rules,
   dimensions: {
     'w1 crashes too': [false, true],
-    'they arrive at, in ms': times(24, (nth) => 1700 + 30 * nth),
+    'time of arrival in ms': times(24, (nth) => 1700 + 30 * nth),
   },
-  skips: (it) => !it['w1 crashes too'] && it['they arrive at, in ms'] > 2200,
-  world({ 'w1 crashes too': isDownToo, 'they arrive at, in ms': at }) {
+  skips: (it) => !it['w1 crashes too'] && it['time of arrival in ms'] > 2200,
+  world({ 'w1 crashes too': isDownToo, 'time of arrival in ms': at }) {
     const job = scatterJob(3);
     const options = lab.jobOptions(job, 3, { reduces: 7, timeout: TIMEOUT });
     const world = jobWorld(job, options, STAGE, at + PERIOD);

@@ -56,15 +56,15 @@ const slow: LinkState = {
 
 const held = (leases: number): LinkState[] =>
   (['calls', 'replies'] as const).map((what) => ({
-    name: `${what} are held back for ${leases} leases`,
+    name: `${what} held back for ${leases} leases`,
     leases,
     during: (server, service, from, to) => heldBack(what, server, service).during(from, to),
   }));
 
 /** Chubby's outages end before or after the file system's, so that the server hears of either first. */
 const outages = {
-  Chubby: [healthy, slow, ...held(0.9), ...held(1.8)],
-  'file system': [healthy, slow, ...held(1.5)],
+  'link to Chubby': [healthy, slow, ...held(0.9), ...held(1.8)],
+  'link to the file system': [healthy, slow, ...held(1.5)],
 };
 
 const leaseAt = (end: 'from' | 'to') => {
@@ -157,7 +157,7 @@ function outageWorld({ options, servers, demands, chubby, files, start, first, l
 
 /** A long lease makes a long run, so it meets only the slow links. They meet only steady puts, and each limit once. */
 function isLeftOut(it: CaseOf<typeof outages & typeof limits>, demand: Demand): boolean {
-  const links = [it.Chubby, it['file system']];
+  const links = [it['link to Chubby'], it['link to the file system']];
   if (links.every((link) => link === healthy)) return true;
   if (!links.includes(slow)) return it.lease === longLease;
   return demand !== steadyPuts || (it.lease === longLease) !== (it['memtableSize and tablesMax'] === smallMemtable);
@@ -167,12 +167,12 @@ export const tabletConditions = lab.partC.sweep({
   id: 'tablet-conditions',
   title: 'the server that has the tablet loses touch with Chubby, the file system or both, and later all restart',
   properties: tabletRules,
-  dimensions: { ...outages, 't1 is asked for': [steadyGets, steadyPuts, once('one delete', remove('z'))], ...limits },
-  skips: (it) => isLeftOut(it, it['t1 is asked for']),
+  dimensions: { ...outages, 'requests to t1': [steadyGets, steadyPuts, once('one delete', remove('z'))], ...limits },
+  skips: (it) => isLeftOut(it, it['requests to t1']),
   world: ({
-    Chubby: chubby,
-    'file system': files,
-    't1 is asked for': demand,
+    'link to Chubby': chubby,
+    'link to the file system': files,
+    'requests to t1': demand,
     lease,
     'memtableSize and tablesMax': sizes,
   }) =>
@@ -213,7 +213,7 @@ export const movesBack = lab.partC.sweep({
   title: 'the tablet moves back and forth while t1’s calls to the file system, or their replies, are held back',
   properties: tabletRules,
   dimensions: {
-    't1 is asked for': [
+    'requests to t1': [
       { name: 'a put', operations: [put('z', 'x')] },
       { name: 'a delete', operations: [remove('z')] },
       { name: 'a compaction', operations: [compact] },
@@ -221,13 +221,13 @@ export const movesBack = lab.partC.sweep({
     ],
     'held back': ['calls', 'replies'] as const,
     'then t1 restarts': [false, true],
-    'for so many moves': [0.7, 1, 2, 3],
+    'duration in moves of the tablet': [0.7, 1, 2, 3],
   },
   world({
-    't1 is asked for': { operations },
+    'requests to t1': { operations },
     'held back': what,
     'then t1 restarts': restarts,
-    'for so many moves': moves,
+    'duration in moves of the tablet': moves,
   }) {
     const options = lab.tabletOptions(2, { drift });
     const askedAt = 4.5 * PERIOD;
@@ -264,20 +264,20 @@ export const splitConditions = lab.partD.sweep({
   title:
     'after a split, the new tablet’s server loses touch with Chubby, the file system or both, and later all restart',
   properties: splitRules,
-  dimensions: { ...outages, 't2 is asked for': [steadyPuts, once('one compaction', compact)], ...limits },
+  dimensions: { ...outages, 'requests to t2': [steadyPuts, once('one compaction', compact)], ...limits },
   skips(it) {
     // Part C has steady puts while messages are held back, and a compaction does not depend on the memtable's size.
-    const demand = it['t2 is asked for'];
-    const isHeldOnly = it.Chubby !== slow && it['file system'] !== slow;
+    const demand = it['requests to t2'];
+    const isHeldOnly = it['link to Chubby'] !== slow && it['link to the file system'] !== slow;
     return (
       isLeftOut(it, demand) ||
       (isHeldOnly && (demand === steadyPuts || it['memtableSize and tablesMax'] === largeMemtable))
     );
   },
   world: ({
-    Chubby: chubby,
-    'file system': files,
-    't2 is asked for': demand,
+    'link to Chubby': chubby,
+    'link to the file system': files,
+    'requests to t2': demand,
     lease,
     'memtableSize and tablesMax': sizes,
   }) =>
@@ -299,12 +299,12 @@ export const slowServices = lab.partD.sweep({
   properties: splitRules,
   dimensions: {
     'delay to Chubby in ms': [70, 90, 110, 130, 170, 240, 350],
-    'delay to the file system, in % of that': [4, 10, 20, 50, 70],
+    'delay to the file system in % of that': [4, 10, 20, 50, 70],
     't1 is down': [false, true],
   },
   world({
     'delay to Chubby in ms': toChubby,
-    'delay to the file system, in % of that': percent,
+    'delay to the file system in % of that': percent,
     't1 is down': isAlone,
   }) {
     const options = lab.tabletOptions(2, { drift, memtableSize: promises.memtableSize.to });

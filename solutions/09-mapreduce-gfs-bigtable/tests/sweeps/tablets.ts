@@ -1,4 +1,4 @@
-/** The sweeps of parts C and D. */
+/** The sweeps of parts C and D that enumerate requests, and the steps of a split. */
 import { endsOf, sequencesOf, times } from '#course';
 import * as lab from '#lab/09-mapreduce-gfs-bigtable';
 import { ROWS, type Turn, WORK_CUTS, worldOf } from '../storms/recoveries.ts';
@@ -33,14 +33,14 @@ export const requestSequences = lab.partC.sweep({
   title: 'a few requests arrive one after another, without faults',
   properties: [...lab.tabletSafety, lab.compactionPurges, lab.tablesBounded, lab.tabletAvailable],
   dimensions: {
-    'at first': [[], [fillWith('a'), fillWith('z'), fillWith('a')]],
+    'earlier requests': [[], [fillWith('a'), fillWith('z'), fillWith('a')]],
     requests: sequencesOf(kindsOfWork, 1, 3),
     tablesMax: endsOf(promises.tablesMax),
   },
   // Only a tablet that already has tables gets near the upper limit, and there two requests are enough.
-  skips: ({ 'at first': first, requests, tablesMax }) =>
+  skips: ({ 'earlier requests': first, requests, tablesMax }) =>
     tablesMax === promises.tablesMax.from ? first.length > 0 : first.length === 0 || requests.length > 2,
-  world({ 'at first': first, requests, tablesMax }) {
+  world({ 'earlier requests': first, requests, tablesMax }) {
     const options = lab.tabletOptions(2, { tablesMax });
     const last = [...operationsOf([...first, ...requests], 'c', options.memtableSize), ...reads];
     const lastAt = 5 * PERIOD;
@@ -60,23 +60,23 @@ export const afterSplit = [split, ...reads, ...ROWS.flatMap((row) => [put(row, '
 
 export const splitSteps = lab.partD.sweep({
   id: 'split-steps',
-  title: 'a split meets one other request, its server is stopped at one of its steps, and both halves move',
+  title: 'a split overlaps other requests, its server is stopped at one of its steps, and both halves move',
   properties: [lab.splitLinearizable, lab.splitCompletes],
   dimensions: {
-    'at first': [[], [fillWith('z'), putTo('a')]],
-    'in flight': [null, putTo('z'), deleteOf('z'), compaction],
-    'held back from': [null, ...cuts],
-    'the successors': [[], [deleteOf('z'), compaction]],
-    'the server is': ['down', 'paused'],
+    'earlier requests': [[], [fillWith('z'), putTo('a')]],
+    'request just before and after the split': [null, putTo('z'), deleteOf('z'), compaction],
+    'held back, starting with': [null, ...cuts],
+    'requests to the successors': [[], [deleteOf('z'), compaction]],
+    'the server afterwards': ['down', 'paused'],
   },
   // What a paused server remembers matters most if nothing has changed meanwhile.
-  skips: (it) => (it['the server is'] === 'paused') !== (it['the successors'].length === 0),
+  skips: (it) => (it['the server afterwards'] === 'paused') !== (it['requests to the successors'].length === 0),
   world({
-    'at first': first,
-    'in flight': rival,
-    'held back from': cut,
-    'the successors': later,
-    'the server is': away,
+    'earlier requests': first,
+    'request just before and after the split': rival,
+    'held back, starting with': cut,
+    'requests to the successors': later,
+    'the server afterwards': away,
   }) {
     const options = lab.tabletOptions(3);
     const { memtableSize } = options;
