@@ -49,17 +49,19 @@ function world(draw: Draw, has: Mixture): PlannedWorld {
   };
 }
 
+export const acceptorRules = [
+  paxos.promiseKept,
+  paxos.acceptanceReported,
+  paxos.survivesCrashes,
+  paxos.acceptorAnswers,
+  paxos.answersProperly,
+  paxos.acceptsUnprepared,
+];
+
 export const loneAcceptor = paxos.partA.storm({
   id: 'acceptor-storm',
   title: 'one acceptor receives prepares and accepts in any order, also twice or very late, and crashes',
-  properties: [
-    paxos.promiseKept,
-    paxos.acceptanceReported,
-    paxos.survivesCrashes,
-    paxos.acceptorAnswers,
-    paxos.answersProperly,
-    paxos.acceptsUnprepared,
-  ],
+  properties: acceptorRules,
   seeds: 44,
   features: ['learners', 'distinguished learner', 'many agents'],
   world,
