@@ -63,7 +63,9 @@ export const preVoteFirst = nodeRule({
       if (!wasAsking && memory.all.yes.size + memory.all.no.size > 1) server.memory = noAnswers(node);
       const { all, latest } = server.memory;
       if (wasAsking && message?.type === 'preVoteReply' && from !== null) {
-        if (message.asked === next) for (const answers of [all, latest]) answers.add(from, message.granted);
+        // A voter that is already in the next term may say yes, but its term makes the pre-candidate a follower.
+        const counts = message.asked === next && message.term <= before.term;
+        if (counts) for (const answers of [all, latest]) answers.add(from, message.granted);
         if (after.role === 'follower' && after.term === before.term && isQuorum(cluster, (id) => !all.no.has(id)))
           return wrongStatus(handler, 'role', { is: 'preCandidate' }, givesUp(handler));
       }
