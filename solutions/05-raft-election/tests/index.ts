@@ -15,6 +15,8 @@ import { figure16 } from './statistical-tests/figure-16.ts';
 import { timeoutTests } from './statistical-tests/timeouts.ts';
 import { clusterStorms } from './storms/clusters.ts';
 import { playedStorms } from './storms/played.ts';
+import { clusterSweeps } from './sweeps/clusters.ts';
+import { playedSweeps } from './sweeps/played.ts';
 
 export const hiddenTests: readonly Test[] = [
   ...voteScenarios,
@@ -25,6 +27,8 @@ export const hiddenTests: readonly Test[] = [
   ...tieTests,
   ...dutyTests,
   ...modelChecks,
+  ...playedSweeps,
+  ...clusterSweeps,
   ...clusterStorms,
   ...playedStorms,
   ...timeoutTests,

@@ -104,8 +104,8 @@ function amongPlayed(draw: Draw, has: Mixture, { hasOptions = false, opensWithPr
 }
 
 /** Played servers elect no leader for good. */
-const inAnyRun = raft.earlierParts.filter((rule) => rule !== raft.leaderInTheEnd);
-const optionRules = [raft.preVoteAnswered, raft.preVoteFirst, raft.leaderStickiness, unscored(raft.checkQuorum)];
+export const inAnyRun = raft.earlierParts.filter((rule) => rule !== raft.leaderInTheEnd);
+export const optionRules = [raft.preVoteAnswered, raft.preVoteFirst, raft.leaderStickiness, unscored(raft.checkQuorum)];
 const title = 'the test plays the voters, followers, rivals and leaders of one server';
 
 export const playedStorms: readonly Test[] = [

@@ -1,0 +1,91 @@
+/** Clusters of the student's servers, under each lasting condition and with the times at the ends of their ranges. */
+import { type Condition, conditions, disturbed, type NodePlan, type PlannedWorld, type Test, typed } from '#course';
+import * as raft from '#lab/05-raft-election';
+import { optionRules } from '../storms/played.ts';
+
+const { endsWhen } = typed<raft.RaftTypes>();
+
+/** After the condition, the run goes on until a leader has lasted for a few heartbeats. All times are in ms. */
+function world(
+  nodes: readonly NodePlan[],
+  timeoutMax: number,
+  condition: Condition,
+  from: number,
+  to: number,
+): PlannedWorld {
+  const { plan } = raft.calm(nodes, to + raft.TIMEOUTS_MAX * timeoutMax, {
+    healAt: to,
+    endsWhen: endsWhen({ holds: raft.isSettled, for: timeoutMax }),
+  });
+  return { plan: disturbed(plan, condition.during(from, to)) };
+}
+
+/** s1 is the first to time out, and leads by the time that the last would. */
+const TIMEOUTS = [200, 350, 500];
+const LONGEST = Math.max(...TIMEOUTS);
+
+const dimensions = {
+  condition: [
+    ...['s1', 's2'].flatMap((node) => [
+      conditions.slow(node, 120),
+      conditions.silent(node, 'late'),
+      conditions.cut({ from: node }),
+      conditions.cut({ to: node }),
+      conditions.paused(node),
+      conditions.down(node),
+    ]),
+    conditions.cut({ from: 's1', to: 's2' }),
+  ],
+  'for ms': [100, LONGEST, 4 * LONGEST],
+};
+
+function lasting(it: { condition: Condition; 'for ms': number }, setup: raft.Setup = {}): PlannedWorld {
+  const nodes = raft.cluster(...TIMEOUTS.map((ms) => ({ ...raft.timeout(ms), ...setup })));
+  return world(nodes, LONGEST, it.condition, LONGEST, LONGEST + it['for ms']);
+}
+
+const { timeoutMin, timeoutMax, heartbeat } = raft.promises;
+const timesAt = (electionTimeoutMin: number, electionTimeoutMax: number, heartbeatInterval: number) => ({
+  name: `timeouts of ${electionTimeoutMin} to ${electionTimeoutMax} ms, a heartbeat every ${heartbeatInterval} ms`,
+  options: { electionTimeoutMin, electionTimeoutMax, heartbeatInterval },
+});
+
+export const clusterSweeps: readonly Test[] = [
+  raft.partB.sweep({
+    id: 'lasting-conditions',
+    title: 'the leader s1 or its follower s2 is slow, cut off, paused or down, briefly or for long',
+    properties: raft.earlierParts,
+    dimensions,
+    world: (it) => lasting(it),
+  }),
+
+  raft.partD.sweep({
+    id: 'lasting-conditions-options',
+    title: 'the leader s1 or its follower s2 is slow, cut off, paused or down; with preVote, checkQuorum or both',
+    properties: [...optionRules, ...raft.earlierParts],
+    dimensions: { ...dimensions, preVote: [false, true], checkQuorum: [false, true] },
+    skips: ({ preVote, checkQuorum }) => !preVote && !checkQuorum,
+    world: ({ preVote, checkQuorum, ...it }) => lasting(it, { preVote, checkQuorum }),
+  }),
+
+  raft.partD.sweep({
+    id: 'extreme-times',
+    title: 'one or two servers with the shortest and the longest times elect a leader, and then s1 is down for a while',
+    properties: [...optionRules, ...raft.earlierParts],
+    dimensions: {
+      times: [
+        timesAt(timeoutMin.from, timeoutMax.from, heartbeat.from),
+        timesAt(timeoutMin.to, timeoutMax.to, heartbeat.from),
+        timesAt(timeoutMin.to, timeoutMax.to, heartbeat.to),
+      ],
+      servers: [1, 2],
+      preVote: [false, true],
+      checkQuorum: [false, true],
+    },
+    world({ times: { options }, servers, ...switches }) {
+      const nodes = raft.cluster(...Array.from({ length: servers }, () => ({ ...options, ...switches })));
+      const max = options.electionTimeoutMax;
+      return world(nodes, max, conditions.down('s1'), 1.5 * max, 4 * max);
+    },
+  }),
+];
