@@ -2,26 +2,33 @@
 import { disturbed, sequencesOf } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 import { acceptorRules } from '../storms/lone-acceptor.ts';
-import { inTurn, message, restart, silence } from './steps.ts';
+import { HOP, inTurn, message, restart, type Step, silence } from './steps.ts';
 
 const { DELTA } = paxos;
 
 const proposerOf = (n: number) => `s${1 + (n % 2)}`;
 const prepare = (n: number) => message(`prepare ${n}`, proposerOf(n), 'a1', paxos.prepare(n));
-/** Two proposals may have the same value or different ones. */
-const accept = (n: number) => message(`accept ${n}`, proposerOf(n), 'a1', paxos.accept(n, n % 2 === 0 ? 'x' : 'y'));
+const accept = (n: number) => message(`accept ${n}`, proposerOf(n), 'a1', paxos.accept(n, `v${n}`));
+
+/** Half of the handler's effects happen, so it usually writes, but does not answer. */
+const crashMidway: Step = {
+  name: 'a1 crashes in its next handler',
+  at: (at) => ({ faults: [{ kind: 'crash', node: 'a1', at, u: 0.5, waitMs: 3 * DELTA, restartAfter: HOP }] }),
+};
 
 /** Any order is legal, because the other two acceptors may have made the majorities. */
-const steps = [...[9, 10, 11].flatMap((n) => [prepare(n), accept(n)]), restart('a1'), silence(500)];
+const messages = [9, 10].flatMap((n) => [prepare(n), accept(n)]);
+const steps = [...messages, restart('a1'), crashMidway, silence(500)];
 
 /** These show what the acceptor believes that it has promised and accepted. */
 const probes = [accept(8), accept(10), prepare(12)];
 
 export const acceptorSweep = paxos.partA.sweep({
   id: 'acceptor-orders',
-  title: 'one acceptor gets every sequence of three prepares, accepts, restarts and silences',
+  title: 'one acceptor gets every sequence of three prepares, accepts, crashes and silences',
   properties: [...acceptorRules, paxos.acceptorStatus],
   dimensions: { steps: sequencesOf(steps, 3, 3) },
+  skips: ({ steps: [first] }) => first !== crashMidway && !messages.some((it) => it === first),
   world({ steps }) {
     const { parts, end } = inTurn([...steps, ...probes], { from: DELTA, gap: 2 * DELTA });
     const { plan } = paxos.calm({ scripted: 2 }, end / DELTA + 2 * paxos.REACTION_MAX);

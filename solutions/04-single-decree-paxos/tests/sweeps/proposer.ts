@@ -12,7 +12,7 @@ import {
   typed,
 } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
-import { HOP, inTurn, message, request, restart, type Step } from './steps.ts';
+import { CALM, HOP, inTurn, message, request, restart, type Step } from './steps.ts';
 
 const { DELTA } = paxos;
 const { endsWhen } = typed<paxos.PaxosTypes>();
@@ -32,15 +32,7 @@ function world(healAt: number, parts: readonly Partial<Disturbed>[]): PlannedWor
   const { plan } = paxos.calm({ proposers: 2, learners: 1, alsoScripted: 'learners' }, 0, {
     healAt,
     up: ['p1', 'a2', 'a3', 'l1'],
-    // Enough even for a backoff without a cap.
-    until: 30 * healAt + 1200 * DELTA,
-    endsWhen: endsWhen({
-      holds(statuses) {
-        const [one, other] = statuses.flatMap((it) => it?.accepted ?? []);
-        return one !== undefined && one.n === other?.n;
-      },
-      for: 40 * DELTA,
-    }),
+    until: healAt + CALM * DELTA,
   });
   return { plan: disturbed(plan, ...parts) };
 }
@@ -87,6 +79,22 @@ const stalls = {
   meanwhile: [[proposeAt('p2')], [leadAt('p2')], [reboot, propose], [restart(...acceptors)]],
 };
 
+/** A rival's proposal, by how far its number is below that of the prepare. */
+const reportOf = (n: number, age: number, value: string | null) => (value === null ? null : { n: n - age, value });
+
+/** Three of five acceptors answer, so each of three rivals may have been free to propose any value. */
+function reportsWorld(values: readonly (string | null)[], ages: readonly number[]): PlannedWorld {
+  const { plan, ...rest } = paxos.withReplies({ proposers: 1, scripted: 3, acceptors: 5 }, CALM, (acceptor, asked) => {
+    const nth = acceptors.indexOf(acceptor);
+    const [value, age] = [values[nth], ages[nth]];
+    if (value === undefined || age === undefined || asked.n <= ages.length) return undefined;
+    return paxos.agreement(asked, reportOf(asked.n, age, value));
+  });
+  const inOrder = acceptors.map((from, nth) => filters.delay({ from }, HOP + nth));
+  const requests = [{ at: DELTA, node: 'p1', request: paxos.propose('x') }];
+  return { ...rest, plan: disturbed(plan, { filters: inOrder, requests }) };
+}
+
 const ofPartB = [
   paxos.p2c,
   paxos.uniqueNumbers,
@@ -104,6 +112,32 @@ export const proposerSweeps = [
     properties: [...ofPartB, paxos.proposerStatus],
     dimensions: { requests: requestsOf(propose, lead, reboot), 'ms apart': gaps, meanwhile: troubles },
     world: requestsWorld,
+  }),
+
+  paxos.proposerIn('B').sweep({
+    id: 'every-report',
+    title: 'a proposer that wants x gets three promises, with every combination of reports in every order',
+    properties: [paxos.p2c, paxos.uniqueNumbers, paxos.onlyProposed, paxos.chosenInTheEnd],
+    dimensions: {
+      'reported values': sequencesOf([null, 'x', 'y'], 3, 3),
+      'their numbers are lower by': sequencesOf([1, 2, 3], 3, 3).filter((ages) => new Set(ages).size === 3),
+    },
+    world: (it) => reportsWorld(it['reported values'], it['their numbers are lower by']),
+  }),
+
+  paxos.partB.sweep({
+    id: 'outages',
+    title: 'all messages of one type are lost, for a few attempts or for hundreds',
+    properties: [paxos.chosenInTheEnd],
+    dimensions: { lost: ['prepare', 'promise', 'accept'], 'duration in Δ': [20, 2000] },
+    world({ lost, 'duration in Δ': duration }) {
+      // The run is long enough even for a backoff without a cap.
+      const { plan } = paxos.calm({ proposers: 1, acceptors: 1 }, 30 * duration + CALM, {
+        healAt: duration * DELTA,
+        endsWhen: endsWhen({ holds: (statuses) => statuses.some((it) => Boolean(it?.accepted)), for: DELTA }),
+      });
+      return { plan: disturbed(plan, propose.at(DELTA), { filters: [filters.drop({ type: lost })] }) };
+    },
   }),
 
   paxos.partB.sweep({

@@ -27,8 +27,7 @@ function decision(cast: paxos.Cast & { readonly delta: number }, healAt: number)
     network: { delay: delta },
     requests: [{ at: delta, node: 'p1', request: paxos.propose('x') }],
     healAt,
-    until: 30 * healAt + 2000 * delta,
-    endsWhen: endsWhen({ holds: (statuses) => statuses.every((it) => it?.learned !== null), for: 25 * delta }),
+    until: healAt + 1200 * delta,
   };
 }
 

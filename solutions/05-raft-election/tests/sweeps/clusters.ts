@@ -1,5 +1,5 @@
 /** Clusters of the student's servers, under each lasting condition and with the times at the ends of their ranges. */
-import { type Condition, conditions, disturbed, type NodePlan, type PlannedWorld, type Test, typed } from '#course';
+import { type Condition, conditions, disturbed, type NodePlan, type PlannedWorld, repeated, type Test, typed } from '#course';
 import * as raft from '#lab/05-raft-election';
 import { optionRules } from '../storms/played.ts';
 
@@ -50,6 +50,22 @@ const timesAt = (electionTimeoutMin: number, electionTimeoutMax: number, heartbe
   options: { electionTimeoutMin, electionTimeoutMax, heartbeatInterval },
 });
 
+const outages = {
+  times: [
+    timesAt(timeoutMin.from, timeoutMax.from, heartbeat.from),
+    timesAt(timeoutMin.to, timeoutMax.to, heartbeat.from),
+    timesAt(timeoutMin.to, timeoutMax.to, heartbeat.to),
+  ],
+  servers: [1, 2],
+};
+const outageTitle = 'with the shortest and the longest times, the last server is down for dozens of timeouts';
+
+function outage(servers: number, setup: raft.Setup & { readonly electionTimeoutMax: number }): PlannedWorld {
+  const max = setup.electionTimeoutMax;
+  const nodes = raft.cluster(...repeated(setup, { times: servers }));
+  return world(nodes, max, conditions.down(`s${servers}`), max / 4, (raft.DRAWS + 2) * max);
+}
+
 export const clusterSweeps: readonly Test[] = [
   raft.partB.sweep({
     id: 'lasting-conditions',
@@ -68,24 +84,19 @@ export const clusterSweeps: readonly Test[] = [
     world: ({ preVote, checkQuorum, ...it }) => lasting(it, { preVote, checkQuorum }),
   }),
 
+  raft.partB.sweep({
+    id: 'long-outage',
+    title: outageTitle,
+    properties: [raft.randomTimeouts, ...raft.earlierParts],
+    dimensions: outages,
+    world: ({ times, servers }) => outage(servers, times.options),
+  }),
+
   raft.partD.sweep({
-    id: 'extreme-times',
-    title: 'one or two servers with the shortest and the longest times elect a leader, and then s1 is down for a while',
-    properties: [...optionRules, ...raft.earlierParts],
-    dimensions: {
-      times: [
-        timesAt(timeoutMin.from, timeoutMax.from, heartbeat.from),
-        timesAt(timeoutMin.to, timeoutMax.to, heartbeat.from),
-        timesAt(timeoutMin.to, timeoutMax.to, heartbeat.to),
-      ],
-      servers: [1, 2],
-      preVote: [false, true],
-      checkQuorum: [false, true],
-    },
-    world({ times: { options }, servers, ...switches }) {
-      const nodes = raft.cluster(...Array.from({ length: servers }, () => ({ ...options, ...switches })));
-      const max = options.electionTimeoutMax;
-      return world(nodes, max, conditions.down('s1'), 1.5 * max, 4 * max);
-    },
+    id: 'long-outage-options',
+    title: `${outageTitle}; with preVote and checkQuorum`,
+    properties: [raft.randomTimeouts, ...optionRules, ...raft.earlierParts],
+    dimensions: outages,
+    world: ({ times, servers }) => outage(servers, { ...times.options, preVote: true, checkQuorum: true }),
   }),
 ];

@@ -19,16 +19,17 @@ interface Asked {
   readonly term: number;
 }
 
-export interface Setting {
-  /** The term in which all servers start. */
-  readonly term: number;
+/** The term in which all servers start. Their entries are from earlier terms. */
+export const FIRST_TERM = 15;
+
+export interface Logs {
   /** The terms of the entries of p3, and of those of every other server. */
   readonly rivalLog: readonly number[];
   readonly log: readonly number[];
 }
 
 interface Play {
-  readonly setting: Setting;
+  readonly logs: Logs;
   /** The newest term that s1 has revealed. */
   term: number;
   readonly terms: { [peer: NodeId]: number };
@@ -43,10 +44,10 @@ export interface Move {
   readonly sends: (play: Play) => Sent[];
 }
 
-const logOf = ({ setting }: Play, peer: NodeId) => (peer === 'p3' ? setting.rivalLog : setting.log);
+const logOf = ({ logs }: Play, peer: NodeId) => (peer === 'p3' ? logs.rivalLog : logs.log);
 
 function reaches(play: Play, peer: NodeId, term: number): number {
-  play.terms[peer] = Math.max(play.terms[peer] ?? play.setting.term, term);
+  play.terms[peer] = Math.max(play.terms[peer] ?? FIRST_TERM, term);
   return play.terms[peer];
 }
 
@@ -82,7 +83,8 @@ export const leads = (which: Term): Move => ({
   sends(play) {
     const term = play.term + OFFSETS[which];
     const backs = (peer: NodeId) => votesFor(play, peer, 'p4', term);
-    const hasWon = backs('p4') && (backs('p1') && backs('p2') ? true : (backs('p1') || backs('p2')) && backs('p3'));
+    const voters = ['p4', 'p1', 'p2'].filter(backs).length;
+    const hasWon = voters === 3 || (voters === 2 && backs('p3'));
     return hasWon ? [{ from: 'p4', message: raft.heartbeat(term, play.sent.length) }] : [];
   },
 });
@@ -92,8 +94,8 @@ function replyTo(play: Play, peer: NodeId, { request, term }: Asked, isWilling: 
   if (request.type === 'appendEntries')
     return { type: 'appendReply', term, success: request.term === term, round: request.round, matchIndex: 0 };
   if (request.type === 'preVote') {
-    // For its own term, a server that has not voted may answer either way.
-    const isFree = request.term > term || (request.term === term && play.votes[term]?.[peer] === undefined);
+    // For its own term, a server that has voted for nobody else may answer either way.
+    const isFree = request.term > term || (request.term === term && (play.votes[term]?.[peer] ?? 's1') === 's1');
     return raft.preVoteReply(term, request.term, isWilling && isFree);
   }
   if (request.term !== term) return raft.voteReply(term, false);
@@ -102,23 +104,43 @@ function replyTo(play: Play, peer: NodeId, { request, term }: Asked, isWilling: 
 }
 
 interface Answer {
-  /** Which of the requests that the peer has received: 0 is the first. Default: the latest. */
-  readonly nth?: number;
-  /** The peer has moved this many terms beyond the sender of the request. */
+  /** Picks one of the requests that the peer has received. Default: the latest. */
+  readonly to?: (asked: readonly Asked[]) => Asked | undefined;
+  /** The peer has moved this many terms beyond s1. */
   readonly ahead?: number;
   readonly isWilling?: boolean;
 }
 
-export const answers = (name: string, peers: NodeId[], { nth = -1, ahead, isWilling = true }: Answer = {}): Move => ({
+export const answers = (name: string, peers: NodeId[], answer: Answer = {}): Move => ({
   name,
   sends: (play) =>
     peers.flatMap((from) => {
-      const asked = play.asked[from]?.at(nth);
+      const { to = (all) => all.at(-1), ahead, isWilling = true } = answer;
+      const asked = to(play.asked[from] ?? []);
       if (asked === undefined) return [];
-      const { request } = asked;
-      const term = ahead === undefined ? asked.term : reaches(play, from, senderTerm(request) + ahead);
-      return { from, message: replyTo(play, from, { request, term }, isWilling) };
+      const term = ahead === undefined ? asked.term : reaches(play, from, play.term + ahead);
+      return { from, message: replyTo(play, from, { ...asked, term }, isWilling) };
     }),
+});
+
+/** Copies of each request reach the peer at once, in the term before that of s1, and in the term of s1. */
+export const answersAll = (from: NodeId): Move => ({
+  name: `${from} answers every request that it has ever received`,
+  sends(play) {
+    reaches(play, from, play.term);
+    const replies = (play.asked[from] ?? []).flatMap((asked) =>
+      [asked.term, play.term - 1, play.term]
+        .filter((term) => term >= asked.term)
+        .map((term) => replyTo(play, from, { ...asked, term }, true)),
+    );
+    const distinct = new Map(replies.map((message) => [JSON.stringify(message), { from, message }]));
+    return [...distinct.values()];
+  },
+});
+
+export const atOnce = (moves: readonly Move[]): Move => ({
+  name: moves.map(({ name }) => name).join(', and '),
+  sends: (play) => moves.flatMap((move) => move.sends(play)),
 });
 
 export const copies: Move = { name: 'all earlier messages arrive again', sends: ({ sent }) => [...new Set(sent)] };
@@ -127,10 +149,10 @@ export const copies: Move = { name: 'all earlier messages arrive again', sends: 
 const senderTerm = ({ type, term }: raft.RaftMessage): number => (type === 'preVote' ? term - 1 : term);
 
 /** Makes each move at its time, in ms. */
-export function playMoves(setting: Setting, moves: readonly { at: number; move: Move }[]): Workload<Play> {
+export function playMoves(logs: Logs, moves: readonly { at: number; move: Move }[]): Workload<Play> {
   return {
     init: () => ({
-      state: { setting, term: setting.term, terms: {}, votes: {}, asked: {}, sent: [] },
+      state: { logs, term: FIRST_TERM, terms: {}, votes: {}, asked: {}, sent: [] },
       wake: moves.map(({ at }, nth) => ({ after: at, key: String(nth) })),
     }),
     onTime(play, key) {

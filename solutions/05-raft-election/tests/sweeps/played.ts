@@ -1,16 +1,34 @@
-/** One server among played peers: from each state, every short sequence of moves, and every move that is kept up. */
+/** One server among played peers: from each state, every short sequence of steps, and every step that is kept up. */
 import { type Fault, type PlannedWorld, repeated, sequencesOf, type Test } from '#course';
 import * as raft from '#lab/05-raft-election';
 import { inAnyRun, optionRules } from '../storms/played.ts';
-import { answers, asksForPreVote, asksForVote, copies, leads, type Move, PEERS, playMoves } from './moves.ts';
+import { answers, answersAll, asksForPreVote, asksForVote, atOnce, copies, FIRST_TERM, type Logs, leads, type Move, PEERS, playMoves } from './moves.ts';
 
 /** In ms. The timeout is fixed, and the gap between two steps exceeds the rules' tolerance, so a wrong reset shows. */
-const TIMEOUT = 200;
+const TIMEOUT = 190;
 const GAP = 40;
 
 const timeout = { name: 'a timeout passes' } as const;
 const restart = { name: 's1 restarts' } as const;
 type Step = Move | typeof timeout | typeof restart;
+
+function world(steps: readonly Step[], setup: raft.Setup = {}, logs: Logs = { log: [], rivalLog: [] }): PlannedWorld {
+  const moves: { at: number; move: Move }[] = [];
+  const faults: Fault[] = [];
+  let at = GAP;
+  for (const step of steps) {
+    if ('sends' in step) moves.push({ at, move: step });
+    if (step === restart) faults.push({ kind: 'crash', node: 's1', at, restartAfter: 1 });
+    at += step === timeout ? TIMEOUT + GAP : GAP;
+  }
+  const stored = { term: FIRST_TERM, log: logs.log };
+  const own = raft.server('s1', { ...raft.timeout(TIMEOUT), heartbeatInterval: GAP, ...stored, ...setup });
+  // The shrinker keeps the nodes that options name. A smaller cluster would have other majorities.
+  const peers = PEERS.map((id) => ({ id, role: 'played', options: { peers: ['s1', ...PEERS] } }));
+  return { ...raft.calm([own, ...peers], at + GAP, { faults }), workload: playMoves(logs, moves) };
+}
+
+// ── Steps and states ────────────────────────────────────────────────────────────────────────────────────────────────
 
 const p1Agrees = answers('p1 says yes', ['p1']);
 const p2Agrees = answers('p2 says yes', ['p2']);
@@ -19,124 +37,153 @@ const bothAgree = answers('p1 and p2 say yes', ['p1', 'p2']);
 const terms = ['an older term', 'the same term', 'a newer term'] as const;
 
 const steps: Step[] = [
-  ...terms.flatMap((term) => [asksForVote('p3', term), leads(term)]),
+  ...terms.flatMap((term) => [asksForVote('p4', term), leads(term)]),
   p1Agrees,
   answers('p1 says no', ['p1'], { isWilling: false }),
   answers('p1 answers from a newer term', ['p1'], { ahead: 1 }),
-  answers('p1 answers its first request', ['p1'], { nth: 0 }),
-  copies,
   timeout,
   restart,
 ];
-const preVotes = terms.map((term) => asksForPreVote('p3', term));
-
-interface Switches {
-  readonly preVote?: boolean;
-  readonly checkQuorum?: boolean;
-}
+const preVotes = terms.map((term) => asksForPreVote('p4', term));
 
 /** The steps that lead to each state. A candidate or pre-candidate is one vote short of a majority. */
-function stepsTo({ preVote = false }: Switches) {
+function stepsTo({ preVote = false }: raft.Setup) {
+  const voted = [asksForVote('p4', 'a newer term')];
   const candidate = [timeout, ...(preVote ? [bothAgree] : []), p2Agrees];
+  const leader = [...candidate, p1Agrees];
   return {
-    'has just booted': [],
-    'has voted for p3': [asksForVote('p3', 'a newer term')],
-    'follows p4': [leads('a newer term')],
-    'is a pre-candidate': [timeout, p2Agrees],
+    'has voted': voted,
+    follows: [leads('a newer term')],
+    'is a pre-candidate': [...voted, timeout, p2Agrees],
+    'has given up as a pre-candidate': [timeout, leads('the same term')],
     'is a candidate': candidate,
-    leads: [...candidate, p1Agrees],
+    leads: leader,
+    'has been deposed': [...leader, leads('a much newer term')],
+    'has led without answers for a timeout': [...leader, timeout],
+    'has led without answers for two timeouts': [...leader, timeout, timeout],
   };
 }
 type State = keyof ReturnType<typeof stepsTo>;
 
-const states: State[] = ['has just booted', 'has voted for p3', 'follows p4', 'is a candidate', 'leads'];
-const allStates: State[] = [...states, 'is a pre-candidate'];
+const states: State[] = ['has voted', 'follows', 'is a candidate', 'leads'];
+const everyRole: State[] = [...states, 'is a pre-candidate'];
 
 /** These show whom s1 has voted for, when its timer ends, and whether it has kept votes from an earlier election. */
-const probes = [asksForVote('p4', 'the same term'), timeout, p1Agrees, p2Agrees];
+const probes = [asksForVote('p3', 'the same term'), timeout, p1Agrees];
 
-function world(
-  state: State,
-  swept: readonly Step[],
-  setup: Switches = {},
-  logs = { log: [0].slice(1), rivalLog: [0].slice(1) },
-): PlannedWorld {
-  const moves: { at: number; move: Move }[] = [];
-  const faults: Fault[] = [];
-  let at = GAP;
-  for (const step of [...stepsTo(setup)[state], ...swept, ...probes]) {
-    if ('sends' in step) moves.push({ at, move: step });
-    if (step === restart) faults.push({ kind: 'crash', node: 's1', at, restartAfter: 1 });
-    at += step === timeout ? TIMEOUT + GAP : GAP;
-  }
-  const setting = { term: 5, ...logs };
-  const own = raft.server('s1', { ...raft.timeout(TIMEOUT), heartbeatInterval: GAP, ...setup, term: 5, log: logs.log });
-  // The shrinker keeps the nodes that options name. A smaller cluster would have other majorities.
-  const peers = PEERS.map((id) => ({ id, role: 'played', options: { peers: ['s1', ...PEERS] } }));
-  return { ...raft.calm([own, ...peers], at + 2 * GAP, { faults }), workload: playMoves(setting, moves) };
-}
+const probed = (state: State, swept: readonly Step[], setup: raft.Setup = {}) =>
+  world([...stepsTo(setup)[state], ...swept, ...probes], setup);
 
-/** The second is for longer than a leader may go without answers. */
-const REPETITIONS = [1, 12];
-const lasting = [...steps.filter((it) => it !== copies), bothAgree];
+/** What may go on for long: one step, answers from a majority, or a candidate that competes with a leader. */
+const lasting = [...steps.map((step) => [step]), [bothAgree], [leads('the same term'), asksForVote('p3', 'a newer term')]];
 
-const switches = [
-  { name: 'preVote', preVote: true, checkQuorum: false },
-  { name: 'checkQuorum', preVote: false, checkQuorum: true },
-  { name: 'preVote and checkQuorum', preVote: true, checkQuorum: true },
+/** For longer than a leader may go without answers. */
+const keptUp = (some: readonly Step[]) => repeated(some, { times: some.includes(timeout) ? 2 : 12 / some.length }).flat();
+
+const bothOptions = { preVote: true, checkQuorum: true };
+const withOptions = [...optionRules, ...inAnyRun];
+
+const answersFromAhead = (type: raft.RaftMessage['type'], ahead: number) =>
+  answers(`p2 answers ${type} from a newer term`, ['p2'], {
+    ahead,
+    to: (asked) => asked.findLast(({ request }) => request.type === type),
+  });
+
+/** Only the last of these may change the role of s1, and all arrive before its next timeout. */
+const rivalAsks = [
+  atOnce([...terms.map((term) => asksForPreVote('p3', term)), asksForVote('p3', 'an older term')]),
+  asksForVote('p3', 'the same term'),
+  asksForVote('p3', 'a newer term'),
 ];
-const switchesOf = ({ preVote, checkQuorum }: Required<Switches>) => ({ preVote, checkQuorum });
 
-const LOG = [1, 2, 2];
-const rivalLogs = [[], [1, 1], [1, 1, 1], [1, 1, 1, 1], [1, 2], LOG, [1, 2, 2, 2], [1, 3], [1, 3, 3], [1, 3, 3, 3]];
+/** A log of this length, whose entries all have this term. */
+const logOf = (length: number, term: number) => repeated(term, { times: length });
 
 export const playedSweeps: readonly Test[] = [
   raft.partA.sweep({
     id: 'two-steps',
     title: 'in each state, a server meets every sequence of two messages, timeouts and restarts',
     properties: raft.voteRules,
-    dimensions: { s1: states, steps: sequencesOf(steps, 2, 2) },
-    world: ({ s1, steps }) => world(s1, steps),
+    dimensions: { s1: states, steps: sequencesOf([...steps, copies], 2, 2) },
+    world: ({ s1, steps }) => probed(s1, steps),
   }),
 
   raft.partB.sweep({
-    id: 'repeated-step',
-    title: 'in each state, the same thing happens to a server once, or again and again',
+    id: 'again-and-again',
+    title: 'in each state, the same thing happens to a server again and again',
     properties: inAnyRun,
-    dimensions: { s1: states, step: lasting, times: REPETITIONS },
-    world: ({ s1, step, times }) => world(s1, repeated(step, { times })),
+    dimensions: { s1: [...states, 'has been deposed'] as State[], 'again and again': lasting },
+    world: (it) => probed(it.s1, keptUp(it['again and again'])),
   }),
 
-  raft.partC.sweep({
+  raft.partD.sweep({
+    id: 'again-and-again-options',
+    title: 'in each state, the same thing happens to a server again and again; with preVote, checkQuorum or both',
+    properties: withOptions,
+    dimensions: {
+      preVote: [false, true],
+      checkQuorum: [false, true],
+      s1: [...everyRole, 'has been deposed'] as State[],
+      'again and again': [...lasting, ...preVotes.map((step) => [step])],
+    },
+    skips: ({ preVote, checkQuorum, s1, 'again and again': [step] }) =>
+      !preVote && (!checkQuorum || s1 === 'is a pre-candidate' || preVotes.some((it) => it === step)),
+    world: ({ s1, 'again and again': some, ...setup }) => probed(s1, keptUp(some), setup),
+  }),
+
+  raft.partD.sweep({
+    id: 'two-steps-pre-vote',
+    title: 'a pre-candidate meets every sequence of two messages, timeouts and restarts',
+    properties: withOptions,
+    dimensions: { steps: sequencesOf([...steps, ...preVotes, copies], 2, 2) },
+    world: ({ steps }) => probed('is a pre-candidate', steps, bothOptions),
+  }),
+
+  raft.partD.sweep({
     id: 'rival-logs',
-    title: `in each state, a server whose entries have terms ${LOG.join(' ')} is asked by a candidate with each kind of log`,
-    properties: inAnyRun,
+    title: 'in each role, a server is asked for pre-votes and votes by a candidate whose log is a little different',
+    properties: withOptions,
     dimensions: {
-      s1: states,
-      step: terms.map((term) => asksForVote('p3', term)),
-      'terms of its entries': rivalLogs.map((log) => ({ name: log.join(' ') || 'none', log })),
+      s1: everyRole.filter((state) => state !== 'follows'),
+      // One less than 10 has fewer digits.
+      'its entries': [2, 10],
+      'their term': [2, 10],
+      'p3 has more entries by': [-1, 0, 1],
+      'and a later term by': [-1, 0, 1],
+      checkQuorum: [false, true],
     },
-    world: (it) => world(it.s1, [it.step], {}, { log: LOG, rivalLog: it['terms of its entries'].log }),
+    world({ s1, 'its entries': length, 'their term': term, checkQuorum, ...rival }) {
+      const setup = { preVote: true, checkQuorum, heartbeatInterval: TIMEOUT / 2 };
+      const rivalLog = logOf(length + rival['p3 has more entries by'], term + rival['and a later term by']);
+      return world([...stepsTo(setup)[s1], ...rivalAsks], setup, { log: logOf(length, term), rivalLog });
+    },
   }),
 
   raft.partD.sweep({
-    id: 'repeated-step-options',
-    title: 'the same thing happens to a server once, or again and again; with preVote, checkQuorum or both',
-    properties: [...optionRules, ...inAnyRun],
-    dimensions: { options: switches, s1: allStates, step: [...lasting, ...preVotes], times: REPETITIONS },
-    skips: ({ options, s1, step }) =>
-      !options.preVote && (s1 === 'is a pre-candidate' || preVotes.some((it) => it === step)),
-    world: ({ options, s1, step, times }) => world(s1, repeated(step, { times }), switchesOf(options)),
-  }),
-
-  raft.partD.sweep({
-    id: 'two-steps-options',
-    title: 'a pre-candidate, and a follower that sticks with its leader, meet every sequence of two steps',
-    properties: [...optionRules, ...inAnyRun],
+    id: 'late-answers',
+    title: 'a former leader reaches a state, gets answers to all its old requests and then one from a newer term; twice',
+    properties: withOptions,
     dimensions: {
-      s1: ['is a pre-candidate', 'follows p4'] as const,
-      steps: sequencesOf([...steps, ...preVotes], 2, 2),
+      s1: [
+        'is a pre-candidate',
+        'has given up as a pre-candidate',
+        'is a candidate',
+        'leads',
+        'has led without answers for a timeout',
+        'has led without answers for two timeouts',
+      ] as State[],
+      'the newer term answers': sequencesOf(['preVote', 'requestVote', 'appendEntries'] as const, 2, 2),
+      'it is newer by': [1, 2],
     },
-    world: ({ s1, steps }) => world(s1, steps, { preVote: true, checkQuorum: true }),
+    world(it) {
+      const setup = { ...bothOptions, heartbeatInterval: TIMEOUT / 2 };
+      const to = stepsTo(setup);
+      const rounds = it['the newer term answers'].flatMap((type) => [
+        ...to[it.s1],
+        answersAll('p2'),
+        answersFromAhead(type, it['it is newer by']),
+      ]);
+      return world([...to['has been deposed'], ...rounds], setup);
+    },
   }),
 ];

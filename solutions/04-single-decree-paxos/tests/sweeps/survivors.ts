@@ -1,0 +1,61 @@
+/** Lab 04 C, one decision in each size of world, after which only as few agents as necessary stay up. */
+import { type Condition, conditions, disturbed, endsOf, filters, testsOf, withReference } from '#course';
+import * as paxos from '#lab/04-single-decree-paxos';
+import { majorityIn } from '../storms/played.ts';
+import { CALM } from './steps.ts';
+
+const { promises } = paxos;
+
+/** In Δ. */
+const OUTAGE = 25;
+
+const deafLearners: Condition = {
+  name: 'learners hear nothing',
+  during: (from, to) => ({ filters: [filters.drop({ to: paxos.named('l', promises.learners.to), window: [from, to] })] }),
+};
+
+const twoHalves: Condition = {
+  name: 'agents with odd numbers are cut off from those with even ones',
+  during(at, end) {
+    const all = ['a', 'p', 'l'].flatMap((letter) => paxos.named(letter, promises.acceptors.to));
+    const side = (parity: number) => all.filter((id) => Number(id.slice(1)) % 2 === parity);
+    const cut = (from: number, to: number) => filters.drop({ from: side(from), to: side(to), window: [at, end] });
+    return { filters: [cut(0, 1), cut(1, 0)] };
+  },
+};
+
+export const survivorsSweep = testsOf('C', withReference(paxos.protocol, 'acceptor')).sweep({
+  id: 'survivors',
+  title: 'the first and the last proposer get values; later, only the last and a bare majority of acceptors are up',
+  properties: [
+    paxos.learnedWasChosen,
+    paxos.learnedInTheEnd,
+    paxos.learnsWhenTold,
+    paxos.learnedOnce,
+    paxos.learnerAsks,
+    paxos.whoKnowsTells,
+  ],
+  dimensions: {
+    acceptors: [1, 2, 4],
+    proposers: [2, promises.proposers.to],
+    learners: [1, 2, 3],
+    'Δ in ms': endsOf(promises.delta),
+    'until then': [conditions.idle, deafLearners, twoHalves],
+  },
+  world({ 'Δ in ms': delta, 'until then': condition, ...cast }) {
+    const nodes = paxos.agents({ ...cast, delta });
+    const last = `p${cast.proposers}`;
+    const acceptors = paxos.anyAcceptor(cast.acceptors);
+    const healAt = OUTAGE * delta;
+    const plan = {
+      nodes,
+      // The slowest that a healthy network may be.
+      network: { delay: delta },
+      requests: ['p1', last].map((node) => ({ at: delta, node, request: paxos.propose(node) })),
+      healAt,
+      up: [last, ...acceptors.slice(-majorityIn(acceptors)), ...paxos.named('l', cast.learners)],
+      until: healAt + CALM * delta,
+    };
+    return { plan: disturbed(plan, condition.during(0, healAt)) };
+  },
+});
