@@ -25,7 +25,7 @@ const withLearners = ['learners', 'distinguished learner'];
 const safety = [paxos.oneValueChosen, paxos.p2c, paxos.uniqueNumbers, paxos.onlyProposed];
 
 /** The same, with those of acceptors and learners. */
-export const safetyOfAll = [
+const safetyOfAll = [
   ...safety,
   paxos.promiseKept,
   paxos.acceptanceReported,

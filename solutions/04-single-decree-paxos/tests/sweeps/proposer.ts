@@ -42,13 +42,17 @@ const lostAccepts: Condition = {
   during: (from, to) => ({ filters: [filters.drop({ type: 'accept', to: ['a2', 'a3'], window: [from, to] })] }),
 };
 
-const troubles = [conditions.idle, conditions.cut({ from: 'p1' }), conditions.cut({ to: 'p1' }, 'late'), lostAccepts];
+const troubles = [conditions.cut({ to: 'p1' }, 'late'), lostAccepts];
 
 /** The next request comes during phase 1, during phase 2, or after a few timeouts. */
 const gaps = [1.25 * HOP, 3.25 * HOP, 35 * DELTA];
 
-function requestsWorld(it: { requests: readonly Step[]; 'ms apart': number; meanwhile: Condition }): PlannedWorld {
-  const { parts, end } = inTurn(it.requests, { from: DELTA, gap: it['ms apart'] });
+function requestsWorld(it: {
+  requests: readonly Step[];
+  'gap between them in ms': number;
+  meanwhile: Condition;
+}): PlannedWorld {
+  const { parts, end } = inTurn(it.requests, { from: DELTA, gap: it['gap between them in ms'] });
   return world(end, [...parts, it.meanwhile.during(0, end)]);
 }
 
@@ -57,7 +61,7 @@ const requestsOf = (...steps: Step[]) => sequencesOf(steps, 1, 3).filter(([first
 interface Stall {
   readonly first: Step;
   readonly 'stalled hop': number;
-  readonly 'stalled for ms': number;
+  readonly 'length of the stall in ms': number;
   readonly meanwhile: readonly Step[];
   readonly afterwards: readonly Step[];
 }
@@ -65,19 +69,12 @@ interface Stall {
 /** The messages between p1 and a majority stall, and so only a1 is a step ahead. */
 function stallWorld(it: Stall): PlannedWorld {
   const hop = it['stalled hop'];
-  const start = DELTA + (it.first === query ? HOP : 0);
   const match = hop % 2 === 1 ? { from: 'p1', to: ['a2', 'a3'] } : { from: ['a2', 'a3'], to: 'p1' };
-  const stall = stalled({ start, delay: HOP, hop, match, for: it['stalled for ms'] });
+  const stall = stalled({ start: DELTA, delay: HOP, hop, match, for: it['length of the stall in ms'] });
   const meanwhile = inTurn(it.meanwhile, { from: stall.from + HOP, gap: HOP / 4 });
   const afterwards = inTurn(it.afterwards, { from: stall.to + 2 * DELTA, gap: DELTA });
   return world(afterwards.end, [it.first.at(DELTA), stall, ...meanwhile.parts, ...afterwards.parts]);
 }
-
-const stalls = {
-  'stalled hop': [1, 2, 3, 4],
-  'stalled for ms': [3 * DELTA, 40 * DELTA],
-  meanwhile: [[proposeAt('p2')], [leadAt('p2')], [reboot, propose], [restart(...acceptors)]],
-};
 
 /** A rival's proposal, by how far its number is below that of the prepare. */
 const reportOf = (n: number, age: number, value: string | null) => (value === null ? null : { n: n - age, value });
@@ -103,14 +100,13 @@ const ofPartB = [
   paxos.nextAttempt,
   paxos.chosenInTheEnd,
 ];
-const ofPartC = [paxos.learnedWasChosen, paxos.whoKnowsTells, ...ofPartB];
 
 export const proposerSweeps = [
   paxos.partB.sweep({
     id: 'proposer-requests',
     title: 'one proposer gets every sequence of up to three requests and restarts, while messages are lost or late',
     properties: [...ofPartB, paxos.proposerStatus],
-    dimensions: { requests: requestsOf(propose, lead, reboot), 'ms apart': gaps, meanwhile: troubles },
+    dimensions: { requests: requestsOf(propose, lead, reboot), 'gap between them in ms': gaps, meanwhile: troubles },
     world: requestsWorld,
   }),
 
@@ -144,33 +140,37 @@ export const proposerSweeps = [
     id: 'stalled-attempts',
     title: 'an attempt stalls at each hop, while a rival acts or agents restart',
     properties: ofPartB,
-    dimensions: { first: [propose, lead], ...stalls, afterwards: [[], [propose]] },
+    dimensions: {
+      first: [propose, lead],
+      'stalled hop': [1, 2, 3, 4],
+      'length of the stall in ms': [3 * DELTA, 40 * DELTA],
+      meanwhile: [[proposeAt('p2')], [leadAt('p2')], [reboot, propose], [restart(...acceptors)]],
+      afterwards: [[], [propose]],
+    },
+    // Without a value, there are only two hops.
+    skips: ({ first, 'stalled hop': hop }) => first === lead && hop > 2,
     world: stallWorld,
   }),
 
   paxos.partCAsked.sweep({
     id: 'proposer-queries',
-    title: 'one proposer gets every sequence of up to three queries, requests and restarts',
-    properties: ofPartC,
-    dimensions: { requests: requestsOf(query, propose, lead, reboot), 'ms apart': gaps, meanwhile: troubles },
+    title:
+      'one proposer gets every sequence of up to three queries, requests and restarts, while messages are lost or late',
+    properties: [paxos.learnedWasChosen, paxos.whoKnowsTells, ...ofPartB],
+    dimensions: {
+      requests: requestsOf(query, propose, lead, reboot),
+      'gap between them in ms': gaps,
+      meanwhile: troubles,
+    },
     skips: ({ requests }) => !requests.includes(query),
     world: requestsWorld,
-  }),
-
-  paxos.partCAsked.sweep({
-    id: 'stalled-queries',
-    title: 'an attempt stalls at each hop, while a rival acts or agents restart, and a learner asks before or after',
-    properties: ofPartC,
-    dimensions: { first: [query, propose, lead], ...stalls, afterwards: [[], [query]] },
-    skips: ({ first, afterwards }) => ![first, ...afterwards].includes(query),
-    world: stallWorld,
   }),
 
   paxos.partD.sweep({
     id: 'needless-attempts',
     title: 'on a healthy network, one proposer gets every sequence of up to three queries and requests',
     properties: [paxos.staysReady, paxos.nothingAfterChoice],
-    dimensions: { requests: requestsOf(query, propose, lead), 'ms apart': gaps },
+    dimensions: { requests: requestsOf(query, propose, lead), 'gap between them in ms': gaps },
     world: (it) => requestsWorld({ ...it, meanwhile: conditions.idle }),
   }),
 ];

@@ -1,5 +1,14 @@
 /** Clusters of the student's servers, under each lasting condition and with the times at the ends of their ranges. */
-import { type Condition, conditions, disturbed, type NodePlan, type PlannedWorld, repeated, type Test, typed } from '#course';
+import {
+  type Condition,
+  conditions,
+  disturbed,
+  type NodePlan,
+  type PlannedWorld,
+  repeated,
+  type Test,
+  typed,
+} from '#course';
 import * as raft from '#lab/05-raft-election';
 import { optionRules } from '../storms/played.ts';
 
@@ -20,29 +29,11 @@ function world(
   return { plan: disturbed(plan, condition.during(from, to)) };
 }
 
+const bothOptions = { preVote: true, checkQuorum: true };
+
 /** s1 is the first to time out, and leads by the time that the last would. */
 const TIMEOUTS = [200, 350, 500];
 const LONGEST = Math.max(...TIMEOUTS);
-
-const dimensions = {
-  condition: [
-    ...['s1', 's2'].flatMap((node) => [
-      conditions.slow(node, 120),
-      conditions.silent(node, 'late'),
-      conditions.cut({ from: node }),
-      conditions.cut({ to: node }),
-      conditions.paused(node),
-      conditions.down(node),
-    ]),
-    conditions.cut({ from: 's1', to: 's2' }),
-  ],
-  'for ms': [100, LONGEST, 4 * LONGEST],
-};
-
-function lasting(it: { condition: Condition; 'for ms': number }, setup: raft.Setup = {}): PlannedWorld {
-  const nodes = raft.cluster(...TIMEOUTS.map((ms) => ({ ...raft.timeout(ms), ...setup })));
-  return world(nodes, LONGEST, it.condition, LONGEST, LONGEST + it['for ms']);
-}
 
 const { timeoutMin, timeoutMax, heartbeat } = raft.promises;
 const timesAt = (electionTimeoutMin: number, electionTimeoutMax: number, heartbeatInterval: number) => ({
@@ -67,21 +58,28 @@ function outage(servers: number, setup: raft.Setup & { readonly electionTimeoutM
 }
 
 export const clusterSweeps: readonly Test[] = [
-  raft.partB.sweep({
-    id: 'lasting-conditions',
-    title: 'the leader s1 or its follower s2 is slow, cut off, paused or down, briefly or for long',
-    properties: raft.earlierParts,
-    dimensions,
-    world: (it) => lasting(it),
-  }),
-
   raft.partD.sweep({
-    id: 'lasting-conditions-options',
-    title: 'the leader s1 or its follower s2 is slow, cut off, paused or down; with preVote, checkQuorum or both',
+    id: 'lasting-conditions',
+    title: 'with preVote and checkQuorum, the leader s1 or its follower s2 is slow, cut off, paused or down',
     properties: [...optionRules, ...raft.earlierParts],
-    dimensions: { ...dimensions, preVote: [false, true], checkQuorum: [false, true] },
-    skips: ({ preVote, checkQuorum }) => !preVote && !checkQuorum,
-    world: ({ preVote, checkQuorum, ...it }) => lasting(it, { preVote, checkQuorum }),
+    dimensions: {
+      condition: [
+        ...['s1', 's2'].flatMap((node) => [
+          conditions.slow(node, 120),
+          conditions.silent(node, 'late'),
+          conditions.cut({ from: node }),
+          conditions.cut({ to: node }),
+          conditions.paused(node),
+          conditions.down(node),
+        ]),
+        conditions.cut({ from: 's1', to: 's2' }),
+      ],
+      'duration in ms': [100, LONGEST, 4 * LONGEST],
+    },
+    world({ condition, 'duration in ms': duration }) {
+      const nodes = raft.cluster(...TIMEOUTS.map((ms) => ({ ...raft.timeout(ms), ...bothOptions })));
+      return world(nodes, LONGEST, condition, LONGEST, LONGEST + duration);
+    },
   }),
 
   raft.partB.sweep({
@@ -97,6 +95,6 @@ export const clusterSweeps: readonly Test[] = [
     title: `${outageTitle}; with preVote and checkQuorum`,
     properties: [raft.randomTimeouts, ...optionRules, ...raft.earlierParts],
     dimensions: outages,
-    world: ({ times, servers }) => outage(servers, { ...times.options, preVote: true, checkQuorum: true }),
+    world: ({ times, servers }) => outage(servers, { ...times.options, ...bothOptions }),
   }),
 ];

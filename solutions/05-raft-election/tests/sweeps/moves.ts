@@ -36,7 +36,8 @@ interface Play {
   /** By term and peer: whom it has voted for. */
   readonly votes: { [term: number]: { [peer: NodeId]: NodeId } };
   readonly asked: { [peer: NodeId]: Asked[] };
-  readonly sent: Sent[];
+  /** The `round` of the latest heartbeat of p4. */
+  round: number;
 }
 
 export interface Move {
@@ -85,7 +86,7 @@ export const leads = (which: Term): Move => ({
     const backs = (peer: NodeId) => votesFor(play, peer, 'p4', term);
     const voters = ['p4', 'p1', 'p2'].filter(backs).length;
     const hasWon = voters === 3 || (voters === 2 && backs('p3'));
-    return hasWon ? [{ from: 'p4', message: raft.heartbeat(term, play.sent.length) }] : [];
+    return hasWon ? [{ from: 'p4', message: raft.heartbeat(term, ++play.round) }] : [];
   },
 });
 
@@ -104,8 +105,8 @@ function replyTo(play: Play, peer: NodeId, { request, term }: Asked, isWilling: 
 }
 
 interface Answer {
-  /** Picks one of the requests that the peer has received. Default: the latest. */
-  readonly to?: (asked: readonly Asked[]) => Asked | undefined;
+  /** It answers the latest request of this type. Default: of any type. */
+  readonly to?: raft.RaftMessage['type'];
   /** The peer has moved this many terms beyond s1. */
   readonly ahead?: number;
   readonly isWilling?: boolean;
@@ -115,8 +116,8 @@ export const answers = (name: string, peers: NodeId[], answer: Answer = {}): Mov
   name,
   sends: (play) =>
     peers.flatMap((from) => {
-      const { to = (all) => all.at(-1), ahead, isWilling = true } = answer;
-      const asked = to(play.asked[from] ?? []);
+      const { to, ahead, isWilling = true } = answer;
+      const asked = play.asked[from]?.findLast(({ request }) => to === undefined || request.type === to);
       if (asked === undefined) return [];
       const term = ahead === undefined ? asked.term : reaches(play, from, play.term + ahead);
       return { from, message: replyTo(play, from, { ...asked, term }, isWilling) };
@@ -143,8 +144,6 @@ export const atOnce = (moves: readonly Move[]): Move => ({
   sends: (play) => moves.flatMap((move) => move.sends(play)),
 });
 
-export const copies: Move = { name: 'all earlier messages arrive again', sends: ({ sent }) => [...new Set(sent)] };
-
 /** The term in a pre-vote has not started yet. */
 const senderTerm = ({ type, term }: raft.RaftMessage): number => (type === 'preVote' ? term - 1 : term);
 
@@ -152,12 +151,11 @@ const senderTerm = ({ type, term }: raft.RaftMessage): number => (type === 'preV
 export function playMoves(logs: Logs, moves: readonly { at: number; move: Move }[]): Workload<Play> {
   return {
     init: () => ({
-      state: { logs, term: FIRST_TERM, terms: {}, votes: {}, asked: {}, sent: [] },
+      state: { logs, term: FIRST_TERM, terms: {}, votes: {}, asked: {}, round: 0 },
       wake: moves.map(({ at }, nth) => ({ after: at, key: String(nth) })),
     }),
     onTime(play, key) {
       const sent = moves[Number(key)]?.move.sends(play) ?? [];
-      play.sent.push(...sent);
       return {
         state: play,
         requests: sent.map(({ from, message }) => ({

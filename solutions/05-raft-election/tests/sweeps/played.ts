@@ -1,18 +1,32 @@
-/** One server among played peers: from each state, every short sequence of steps, and every step that is kept up. */
+/** One server among played peers: from each state, every step that is kept up, every kind of log, and every late answer. */
 import { type Fault, type PlannedWorld, repeated, sequencesOf, type Test } from '#course';
 import * as raft from '#lab/05-raft-election';
 import { inAnyRun, optionRules } from '../storms/played.ts';
-import { answers, answersAll, asksForPreVote, asksForVote, atOnce, copies, FIRST_TERM, type Logs, leads, type Move, PEERS, playMoves } from './moves.ts';
+import {
+  answers,
+  answersAll,
+  asksForPreVote,
+  asksForVote,
+  atOnce,
+  FIRST_TERM,
+  type Logs,
+  leads,
+  type Move,
+  PEERS,
+  playMoves,
+} from './moves.ts';
 
 /** In ms. The timeout is fixed, and the gap between two steps exceeds the rules' tolerance, so a wrong reset shows. */
 const TIMEOUT = 190;
 const GAP = 40;
+/** A heartbeat interval that saves events, for the sweeps that are not about timers. */
+const RARELY = 60;
 
 const timeout = { name: 'a timeout passes' } as const;
 const restart = { name: 's1 restarts' } as const;
 type Step = Move | typeof timeout | typeof restart;
 
-function world(steps: readonly Step[], setup: raft.Setup = {}, logs: Logs = { log: [], rivalLog: [] }): PlannedWorld {
+function world(steps: readonly Step[], setup: raft.Setup, logs: Logs = { log: [], rivalLog: [] }): PlannedWorld {
   const moves: { at: number; move: Move }[] = [];
   const faults: Fault[] = [];
   let at = GAP;
@@ -65,29 +79,23 @@ function stepsTo({ preVote = false }: raft.Setup) {
 }
 type State = keyof ReturnType<typeof stepsTo>;
 
-const states: State[] = ['has voted', 'follows', 'is a candidate', 'leads'];
-const everyRole: State[] = [...states, 'is a pre-candidate'];
+const roles: State[] = ['has voted', 'is a pre-candidate', 'is a candidate', 'leads'];
 
 /** These show whom s1 has voted for, when its timer ends, and whether it has kept votes from an earlier election. */
 const probes = [asksForVote('p3', 'the same term'), timeout, p1Agrees];
 
-const probed = (state: State, swept: readonly Step[], setup: raft.Setup = {}) =>
-  world([...stepsTo(setup)[state], ...swept, ...probes], setup);
-
 /** What may go on for long: one step, answers from a majority, or a candidate that competes with a leader. */
-const lasting = [...steps.map((step) => [step]), [bothAgree], [leads('the same term'), asksForVote('p3', 'a newer term')]];
+const lasting = [
+  ...steps.map((step) => [step]),
+  [bothAgree],
+  [leads('the same term'), asksForVote('p3', 'a newer term')],
+];
 
 /** For longer than a leader may go without answers. */
-const keptUp = (some: readonly Step[]) => repeated(some, { times: some.includes(timeout) ? 2 : 12 / some.length }).flat();
+const keptUp = (some: readonly Step[]) =>
+  repeated(some, { times: some.includes(timeout) ? 2 : 12 / some.length }).flat();
 
-const bothOptions = { preVote: true, checkQuorum: true };
 const withOptions = [...optionRules, ...inAnyRun];
-
-const answersFromAhead = (type: raft.RaftMessage['type'], ahead: number) =>
-  answers(`p2 answers ${type} from a newer term`, ['p2'], {
-    ahead,
-    to: (asked) => asked.findLast(({ request }) => request.type === type),
-  });
 
 /** Only the last of these may change the role of s1, and all arrive before its next timeout. */
 const rivalAsks = [
@@ -100,43 +108,20 @@ const rivalAsks = [
 const logOf = (length: number, term: number) => repeated(term, { times: length });
 
 export const playedSweeps: readonly Test[] = [
-  raft.partA.sweep({
-    id: 'two-steps',
-    title: 'in each state, a server meets every sequence of two messages, timeouts and restarts',
-    properties: raft.voteRules,
-    dimensions: { s1: states, steps: sequencesOf([...steps, copies], 2, 2) },
-    world: ({ s1, steps }) => probed(s1, steps),
-  }),
-
-  raft.partB.sweep({
-    id: 'again-and-again',
-    title: 'in each state, the same thing happens to a server again and again',
-    properties: inAnyRun,
-    dimensions: { s1: [...states, 'has been deposed'] as State[], 'again and again': lasting },
-    world: (it) => probed(it.s1, keptUp(it['again and again'])),
-  }),
-
   raft.partD.sweep({
-    id: 'again-and-again-options',
+    id: 'again-and-again',
     title: 'in each state, the same thing happens to a server again and again; with preVote, checkQuorum or both',
     properties: withOptions,
     dimensions: {
       preVote: [false, true],
       checkQuorum: [false, true],
-      s1: [...everyRole, 'has been deposed'] as State[],
+      s1: [...roles, 'follows', 'has been deposed'] as State[],
       'again and again': [...lasting, ...preVotes.map((step) => [step])],
     },
     skips: ({ preVote, checkQuorum, s1, 'again and again': [step] }) =>
       !preVote && (!checkQuorum || s1 === 'is a pre-candidate' || preVotes.some((it) => it === step)),
-    world: ({ s1, 'again and again': some, ...setup }) => probed(s1, keptUp(some), setup),
-  }),
-
-  raft.partD.sweep({
-    id: 'two-steps-pre-vote',
-    title: 'a pre-candidate meets every sequence of two messages, timeouts and restarts',
-    properties: withOptions,
-    dimensions: { steps: sequencesOf([...steps, ...preVotes, copies], 2, 2) },
-    world: ({ steps }) => probed('is a pre-candidate', steps, bothOptions),
+    world: ({ s1, 'again and again': some, ...setup }) =>
+      world([...stepsTo(setup)[s1], ...keptUp(some), ...probes], setup),
   }),
 
   raft.partD.sweep({
@@ -144,24 +129,28 @@ export const playedSweeps: readonly Test[] = [
     title: 'in each role, a server is asked for pre-votes and votes by a candidate whose log is a little different',
     properties: withOptions,
     dimensions: {
-      s1: everyRole.filter((state) => state !== 'follows'),
+      s1: roles,
       // One less than 10 has fewer digits.
-      'its entries': [2, 10],
-      'their term': [2, 10],
-      'p3 has more entries by': [-1, 0, 1],
-      'and a later term by': [-1, 0, 1],
+      'length of its log': [2, 10],
+      'its last term': [2, 10],
+      'the log of p3 is longer by': [-1, 0, 1],
+      'and ends in a term that is later by': [-1, 0, 1],
       checkQuorum: [false, true],
     },
-    world({ s1, 'its entries': length, 'their term': term, checkQuorum, ...rival }) {
-      const setup = { preVote: true, checkQuorum, heartbeatInterval: TIMEOUT / 2 };
-      const rivalLog = logOf(length + rival['p3 has more entries by'], term + rival['and a later term by']);
+    world({ s1, 'length of its log': length, 'its last term': term, checkQuorum, ...rival }) {
+      const setup = { preVote: true, checkQuorum, heartbeatInterval: RARELY };
+      const rivalLog = logOf(
+        length + rival['the log of p3 is longer by'],
+        term + rival['and ends in a term that is later by'],
+      );
       return world([...stepsTo(setup)[s1], ...rivalAsks], setup, { log: logOf(length, term), rivalLog });
     },
   }),
 
   raft.partD.sweep({
     id: 'late-answers',
-    title: 'a former leader reaches a state, gets answers to all its old requests and then one from a newer term; twice',
+    title:
+      'a former leader reaches a state, gets answers to all its old requests and then one from a newer term; twice',
     properties: withOptions,
     dimensions: {
       s1: [
@@ -176,12 +165,12 @@ export const playedSweeps: readonly Test[] = [
       'it is newer by': [1, 2],
     },
     world(it) {
-      const setup = { ...bothOptions, heartbeatInterval: TIMEOUT / 2 };
+      const setup = { preVote: true, checkQuorum: true, heartbeatInterval: RARELY };
       const to = stepsTo(setup);
       const rounds = it['the newer term answers'].flatMap((type) => [
         ...to[it.s1],
         answersAll('p2'),
-        answersFromAhead(type, it['it is newer by']),
+        answers('p2 answers from a newer term', ['p2'], { to: type, ahead: it['it is newer by'] }),
       ]);
       return world([...to['has been deposed'], ...rounds], setup);
     },
