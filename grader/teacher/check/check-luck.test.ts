@@ -3,6 +3,7 @@ import { outages } from '#dev/swept-lab';
 import { drawFrom } from '../../engine/base/draw.ts';
 import { allTests, type Storm, type Sweep, type Test } from '../../grading/course/suite.ts';
 import { programLoader } from '../../grading/judge/runs/correct-programs.ts';
+import { loadManifest } from '../../grading/loader/load-manifest.ts';
 import { loadSuite } from '../../grading/loader/load-suite.ts';
 import { loadVariants } from '../../grading/loader/load-variants.ts';
 import { checkEscapes, checkLuck, MISS_MAX, missIn } from './check-luck.ts';
@@ -46,7 +47,7 @@ const oneRun = { ...itsStorm, seeds: 1 };
 
 async function linesOf(some: readonly Test[], run: (check: LabCheck) => Promise<void>) {
   const lines: [boolean, string][] = [];
-  await run({ tests: some, say: (ok, text) => void lines.push([ok, text]) } as LabCheck);
+  await run({ manifest: loadManifest(lab), tests: some, say: (ok, text) => void lines.push([ok, text]) } as LabCheck);
   return lines;
 }
 
@@ -60,6 +61,11 @@ test('a variant must not depend on the seeds of its storm', async () => {
 test('a failure of another rule does not count', async () => {
   const other = { ...variant, breaks: 'answered-once' };
   expect(await linesOf([itsStorm, outages], (check) => checkLuck(other, check, load))).toHaveLength(1);
+});
+
+test('a remark need not be certain', async () => {
+  const manifest = { parts: [{ points: { [variant.breaks]: 0 } }] } as LabCheck['manifest'];
+  expect(await linesOf([oneRun], (check) => checkLuck(variant, { ...check, manifest }, load))).toEqual([]);
 });
 
 test('neither a scenario nor a lucky run counts as catching a variant that has escaped', async () => {

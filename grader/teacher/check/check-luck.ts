@@ -2,7 +2,7 @@
  * A catch must not be luck. Each course key gives other seeds, so a variant that fails one run with ours may pass with
  * a class's. These checks estimate how likely that is.
  */
-import { withOnly } from '../../grading/course/rules-of.ts';
+import { isRemark, withOnly } from '../../grading/course/rules-of.ts';
 import type { Storm, Sweep, Test } from '../../grading/course/suite.ts';
 import { affectedTests } from '../../grading/judge/lab/affected.ts';
 import { runsOf } from '../../grading/judge/lab/judge-tests.ts';
@@ -79,9 +79,12 @@ export async function missOf(variant: Variant, all: readonly Test[], load: Progr
 }
 
 /** A variant that names a storm must violate its own rule with any course key. Other tests have fixed seeds. */
-export async function checkLuck(variant: Variant, { tests, say }: LabCheck, load: ProgramLoader): Promise<void> {
+export async function checkLuck(variant: Variant, check: LabCheck, load: ProgramLoader): Promise<void> {
+  const { manifest, tests, say } = check;
   const { id, caughtBy, breaks } = variant;
   if (!tests.some((test) => test.id === caughtBy && test.kind === 'storm')) return;
+  // A remark fails no run, and no points depend on whether a grading notices it.
+  if (isRemark(breaks, manifest)) return;
   const miss = await missOf(variant, tests, load, breaks);
   if (miss > MISS_MAX)
     say(
