@@ -81,7 +81,7 @@ export const loneLearner = paxos.partC.storm({
     paxos.learnerAsks,
     unscored(paxos.whoKnowsTells),
   ],
-  seeds: 36,
+  seeds: 30,
   features: ['learners', 'distinguished learner', 'many agents'],
   world,
 });

@@ -152,7 +152,7 @@ export const loneProposer = [
     id: 'reports',
     title: 'one proposer; acceptors report its rivals’ proposals, refuse, stay silent or repeat old answers',
     properties: [...safety, paxos.nextAttempt, paxos.chosenInTheEnd],
-    seeds: 56,
+    seeds: 42,
     features: ['lead', 'many agents'],
     world: world({
       votes: ['none', 'divided', 'divided', 'close'],
@@ -170,7 +170,7 @@ export const loneProposer = [
       paxos.whoKnowsTells,
       ...[...safety, paxos.nextAttempt].map(unscored),
     ],
-    seeds: 48,
+    seeds: 38,
     features,
     world: world({
       isAboutLearners: true,

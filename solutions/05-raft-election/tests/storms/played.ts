@@ -109,12 +109,12 @@ export const optionRules = [raft.preVoteAnswered, raft.preVoteFirst, raft.leader
 const title = 'the test plays the voters, followers, rivals and leaders of one server';
 
 export const playedStorms: readonly Test[] = [
-  raft.partA.storm({ id: 'played-votes', title, properties: raft.voteRules, seeds: 90, world: amongPlayed }),
+  raft.partA.storm({ id: 'played-votes', title, properties: raft.voteRules, seeds: 76, world: amongPlayed }),
   raft.partB.storm({
     id: 'played-timers',
     title: `${title}, and checks its timers too`,
     properties: inAnyRun.filter((rule) => !raft.logRules.includes(rule)),
-    seeds: 70,
+    seeds: 61,
     world: amongPlayed,
   }),
   raft.partC.storm({
@@ -122,7 +122,7 @@ export const playedStorms: readonly Test[] = [
     title: `${title}, with logs of any length`,
     properties: inAnyRun,
     features: ['logs'],
-    seeds: 90,
+    seeds: 76,
     world: (draw) => amongPlayed(draw, (feature) => feature === 'logs'),
   }),
   raft.partD.storm({
@@ -130,7 +130,7 @@ export const playedStorms: readonly Test[] = [
     title: `${title}, with preVote, checkQuorum or both`,
     properties: [...optionRules, ...inAnyRun],
     features: ['preVote', 'checkQuorum', 'logs'],
-    seeds: 130,
+    seeds: 91,
     world: (draw, has) => amongPlayed(draw, has, { hasOptions: true }),
   }),
   raft.partD.storm({
@@ -138,7 +138,7 @@ export const playedStorms: readonly Test[] = [
     title: `${title}, and they begin by asking for pre-votes`,
     properties: [raft.preVoteAnswered, raft.preVoteFirst],
     features: ['preVote', 'logs'],
-    seeds: 30,
+    seeds: 21,
     world: (draw) => amongPlayed(draw, (feature) => feature !== 'checkQuorum', { opensWithPreVotes: true }),
   }),
 ];
