@@ -67,10 +67,20 @@ export const promises = domain({
   },
 });
 
+/** An outage of this many Δ makes dozens of attempts in a row fail. */
+export const LONG_OUTAGE = 300;
+
 export const features: Features<PaxosTypes> = {
   lead: { seen: ({ requests = [] }) => requests.some(({ request }) => request.type === 'lead') },
   learners: { seen: (plan) => optionsOf(plan).learners.length > 0 },
   'distinguished learner': { seen: (plan) => optionsOf(plan).distinguishedLearner !== undefined },
+  'long outage': {
+    seen: (plan) =>
+      (plan.network.filters ?? []).some(
+        ({ then, window: [from, to] = [0, 0] }) =>
+          then.kind === 'drop' && Math.round((to - from) / optionsOf(plan).delay) >= LONG_OUTAGE,
+      ),
+  },
   'many agents': {
     seen: (plan) =>
       (['acceptors', 'proposers', 'learners'] as const).some((kind) => optionsOf(plan)[kind].length > usualMax[kind]),

@@ -62,7 +62,7 @@ export const loneAcceptor = paxos.partA.storm({
   id: 'acceptor-storm',
   title: 'one acceptor receives prepares and accepts in any order, also twice or very late, and crashes',
   properties: acceptorRules,
-  seeds: 32,
+  seeds: 44,
   features: ['learners', 'distinguished learner', 'many agents'],
   world,
 });

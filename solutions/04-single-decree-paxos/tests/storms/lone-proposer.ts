@@ -103,7 +103,7 @@ const world =
     ];
     const endsWithValue = learner === undefined;
     const { requests, faults, end } = schedule(draw, who, { proposer, values, prompts, endsWithValue });
-    const healAt = end + (ending === 'outage' ? draw.integer(300, 2500, 'outage') * delta : 0);
+    const healAt = end + (ending === 'outage' ? draw.integer(paxos.LONG_OUTAGE, 2500, 'outage') * delta : 0);
     const outage = filters.drop({ from: proposer, window: [end, healAt] });
     const repeated = [paxos.propose(draw.pick(values, 'repeated')), ...leads];
     const load = ending === 'load' ? { every: draw.between(0.2, 0.6, 'every') * delta, requests: repeated } : undefined;
@@ -153,7 +153,7 @@ export const loneProposer = [
     title: 'one proposer; acceptors report its rivals’ proposals, refuse, stay silent or repeat old answers',
     properties: [...safety, paxos.nextAttempt, paxos.chosenInTheEnd],
     seeds: 42,
-    features: ['lead', 'many agents'],
+    features: ['lead', 'long outage', 'many agents'],
     world: world({
       votes: ['none', 'divided', 'divided', 'close'],
       rivalries: [0.3, 0.6, 0.9],
@@ -170,8 +170,8 @@ export const loneProposer = [
       paxos.whoKnowsTells,
       ...[...safety, paxos.nextAttempt].map(unscored),
     ],
-    seeds: 38,
-    features,
+    seeds: 48,
+    features: [...features, 'long outage'],
     world: world({
       isAboutLearners: true,
       votes: ['none', 'none', 'divided', 'close', 'close', 'close'],

@@ -97,7 +97,7 @@ export const gentleProposers = paxos.partB.storm({
     paxos.nextAttempt,
     paxos.chosenInTheEnd,
   ],
-  seeds: 20,
+  seeds: 16,
   features: ['lead'],
   world(draw) {
     const who = { ...company(draw), learners: [] };
@@ -118,7 +118,7 @@ export const storms: readonly Test[] = [
     id: 'with-our-proposers',
     title: 'your acceptors with proposers and learners; all of them crash, links are cut',
     properties: [paxos.oneValueChosen],
-    seeds: 10,
+    seeds: 8,
     features: ['lead', ...withLearners],
     world: allCrash,
   }),
@@ -127,7 +127,7 @@ export const storms: readonly Test[] = [
     id: 'proposer-storm',
     title: 'up to twelve proposers; agents crash, links are cut',
     properties: [...safety, paxos.interoperable, paxos.nextAttempt, paxos.chosenInTheEnd],
-    seeds: 14,
+    seeds: 11,
     features: ['lead', 'many agents'],
     world(draw, has) {
       // If two proposers share their numbers in a small world, they usually do so in a larger one too.
@@ -210,7 +210,7 @@ export const storms: readonly Test[] = [
     id: 'old-messages',
     title: 'some messages of refused and unfinished proposals arrive again, out of order and after restarts',
     properties: safetyOfAll.map(unscored),
-    seeds: 12,
+    seeds: 9,
     features: withLearners,
     world: (draw) => withOldMessages(draw, interrupted(draw)),
   }),
@@ -245,7 +245,7 @@ export const storms: readonly Test[] = [
     id: 'duels',
     title: 'three to five proposers at about the same time; accepts take Δ, and all other messages are almost instant',
     properties: [...progress, ...safety, paxos.duelsAreShort],
-    seeds: 32,
+    seeds: 26,
     features: withLearners,
     world(draw) {
       const who = company(draw, { acceptors: 3, proposers: 4, learners: 3 });

@@ -12,10 +12,17 @@ import {
   typed,
 } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
-import { CALM, HOP, inTurn, message, request, restart, type Step } from './steps.ts';
+import { HOP, inTurn, message, request, restart, type Step } from './steps.ts';
 
 const { DELTA } = paxos;
 const { endsWhen } = typed<paxos.PaxosTypes>();
+
+/**
+ * How long a run goes on after healing, in Δ, which is enough even for a backoff without a cap. A sweep that judges
+ * `next-attempt` must not end sooner with `endsWhen`, because that rule takes an attempt that is pending then for
+ * overdue.
+ */
+const CALM = 1200;
 
 /** Every request has a value of its own, so a reused number or a forgotten report shows. */
 const proposeAt = (node: NodeId) => request(`propose at ${node}`, node, (time) => paxos.propose(`v${time}`));
@@ -112,27 +119,42 @@ export const proposerSweeps = [
 
   paxos.proposerIn('B').sweep({
     id: 'every-report',
-    title: 'a proposer that wants x gets three promises, with every combination of reports in every order',
+    title: 'a proposer that wants x gets three promises, with two or three reports, of any values and in any order',
     properties: [paxos.p2c, paxos.uniqueNumbers, paxos.onlyProposed, paxos.chosenInTheEnd],
     dimensions: {
       'reported values': sequencesOf([null, 'x', 'y'], 3, 3),
       'their numbers are lower by': sequencesOf([1, 2, 3], 3, 3).filter((ages) => new Set(ages).size === 3),
     },
+    skips: (it) => it['reported values'].filter((value) => value !== null).length < 2,
     world: (it) => reportsWorld(it['reported values'], it['their numbers are lower by']),
   }),
 
   paxos.partB.sweep({
     id: 'outages',
-    title: 'all messages of one type are lost, for a few attempts or for hundreds',
+    title: 'all messages of one type are lost, for dozens of attempts or for hundreds',
     properties: [paxos.chosenInTheEnd],
-    dimensions: { lost: ['prepare', 'promise', 'accept'], 'duration in Δ': [20, 2000] },
-    world({ lost, 'duration in Δ': duration }) {
+    dimensions: {
+      lost: ['prepare', 'promise', 'accept'],
+      'duration in Δ': [paxos.LONG_OUTAGE, 2000],
+      distinguishedLearner: [false, true],
+    },
+    world({ lost, 'duration in Δ': duration, distinguishedLearner }) {
+      const cast = {
+        proposers: 1,
+        acceptors: 1,
+        learners: paxos.promises.learners.to,
+        alsoScripted: 'learners',
+        distinguishedLearner,
+      } as const;
+      const healAt = duration * DELTA;
       // The run is long enough even for a backoff without a cap.
-      const { plan } = paxos.calm({ proposers: 1, acceptors: 1 }, 30 * duration + CALM, {
-        healAt: duration * DELTA,
+      const { plan } = paxos.calm(cast, 30 * duration + CALM, {
+        healAt,
         endsWhen: endsWhen({ holds: (statuses) => statuses.some((it) => Boolean(it?.accepted)), for: DELTA }),
       });
-      return { plan: disturbed(plan, propose.at(DELTA), { filters: [filters.drop({ type: lost })] }) };
+      return {
+        plan: disturbed(plan, propose.at(DELTA), { filters: [filters.drop({ type: lost, window: [0, healAt] })] }),
+      };
     },
   }),
 

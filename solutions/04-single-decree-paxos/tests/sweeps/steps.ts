@@ -7,12 +7,6 @@ const { DELTA } = paxos;
 /** A message takes this long in a `calm` world, in ms. */
 export const HOP = DELTA / 2;
 
-/**
- * How long a run goes on after healing, in Δ, which is enough even for a backoff without a cap. A sweep that judges
- * deadlines must not end sooner with `endsWhen`, because those rules take whatever is pending then for overdue.
- */
-export const CALM = 1200;
-
 export interface Step {
   readonly name: string;
   /** What it adds to the plan if it begins at this time, in ms. */

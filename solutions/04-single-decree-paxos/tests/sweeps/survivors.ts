@@ -1,17 +1,19 @@
 /** Lab 04 C, one decision in each size of world, after which only as few agents as necessary stay up. */
-import { type Condition, conditions, disturbed, endsOf, filters, testsOf, withReference } from '#course';
+import { type Condition, conditions, disturbed, endsOf, filters, testsOf, typed, withReference } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 import { majorityIn } from '../storms/played.ts';
-import { CALM } from './steps.ts';
 
 const { promises } = paxos;
+const { endsWhen } = typed<paxos.PaxosTypes>();
 
-/** In Δ. */
+/** How long a condition lasts, in Δ. */
 const OUTAGE = 25;
 
 const deafLearners: Condition = {
   name: 'learners hear nothing',
-  during: (from, to) => ({ filters: [filters.drop({ to: paxos.named('l', promises.learners.to), window: [from, to] })] }),
+  during: (from, to) => ({
+    filters: [filters.drop({ to: paxos.named('l', promises.learners.to), window: [from, to] })],
+  }),
 };
 
 const twoHalves: Condition = {
@@ -54,7 +56,9 @@ export const survivorsSweep = testsOf('C', withReference(paxos.protocol, 'accept
       requests: ['p1', last].map((node) => ({ at: delta, node, request: paxos.propose(node) })),
       healAt,
       up: [last, ...acceptors.slice(-majorityIn(acceptors)), ...paxos.named('l', cast.learners)],
-      until: healAt + CALM * delta,
+      // Enough even for a learner that picks one of twelve proposers at random each time.
+      until: healAt + 4000 * delta,
+      endsWhen: endsWhen({ holds: (statuses) => statuses.every((it) => it?.learned !== null), for: 25 * delta }),
     };
     return { plan: disturbed(plan, condition.during(0, healAt)) };
   },

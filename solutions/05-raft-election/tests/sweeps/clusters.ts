@@ -3,6 +3,7 @@ import {
   type Condition,
   conditions,
   disturbed,
+  endsOf,
   type NodePlan,
   type PlannedWorld,
   repeated,
@@ -11,6 +12,7 @@ import {
 } from '#course';
 import * as raft from '#lab/05-raft-election';
 import { optionRules } from '../storms/played.ts';
+import { bothOptions } from './played.ts';
 
 const { endsWhen } = typed<raft.RaftTypes>();
 
@@ -28,8 +30,6 @@ function world(
   });
   return { plan: disturbed(plan, condition.during(from, to)) };
 }
-
-const bothOptions = { preVote: true, checkQuorum: true };
 
 /** s1 is the first to time out, and leads by the time that the last would. */
 const TIMEOUTS = [200, 350, 500];
@@ -94,7 +94,8 @@ export const clusterSweeps: readonly Test[] = [
     id: 'long-outage-options',
     title: `${outageTitle}; with preVote and checkQuorum`,
     properties: [raft.randomTimeouts, ...optionRules, ...raft.earlierParts],
-    dimensions: outages,
-    world: ({ times, servers }) => outage(servers, { ...times.options, ...bothOptions }),
+    dimensions: { ...outages, entries: [0, ...endsOf(raft.promises.entries)] },
+    world: ({ times, servers, entries }) =>
+      outage(servers, { ...times.options, ...bothOptions, term: 1, log: repeated(1, { times: entries }) }),
   }),
 ];

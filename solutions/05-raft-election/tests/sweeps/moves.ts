@@ -105,10 +105,12 @@ function replyTo(play: Play, peer: NodeId, { request, term }: Asked, isWilling: 
 }
 
 interface Answer {
-  /** It answers the latest request of this type. Default: of any type. */
+  /** The type of the request that it answers. Default: any. */
   readonly to?: raft.RaftMessage['type'];
-  /** The peer has moved this many terms beyond s1. */
-  readonly ahead?: number;
+  /** Which of those requests, from 0. Default: the latest. */
+  readonly nth?: number;
+  /** The peer has moved on to the term after that of s1. */
+  readonly isAhead?: boolean;
   readonly isWilling?: boolean;
 }
 
@@ -116,10 +118,10 @@ export const answers = (name: string, peers: NodeId[], answer: Answer = {}): Mov
   name,
   sends: (play) =>
     peers.flatMap((from) => {
-      const { to, ahead, isWilling = true } = answer;
-      const asked = play.asked[from]?.findLast(({ request }) => to === undefined || request.type === to);
+      const { to, nth = -1, isAhead, isWilling = true } = answer;
+      const asked = play.asked[from]?.filter(({ request }) => to === undefined || request.type === to).at(nth);
       if (asked === undefined) return [];
-      const term = ahead === undefined ? asked.term : reaches(play, from, play.term + ahead);
+      const term = isAhead ? reaches(play, from, play.term + 1) : asked.term;
       return { from, message: replyTo(play, from, { ...asked, term }, isWilling) };
     }),
 });

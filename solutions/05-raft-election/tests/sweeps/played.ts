@@ -1,4 +1,4 @@
-/** One server among played peers: from each state, every step that is kept up, every kind of log, and every late answer. */
+/** One server among played peers: in each state, it meets every step, every kind of log and every late answer. */
 import { type Fault, type PlannedWorld, repeated, sequencesOf, type Test } from '#course';
 import * as raft from '#lab/05-raft-election';
 import { inAnyRun, optionRules } from '../storms/played.ts';
@@ -20,7 +20,7 @@ import {
 const TIMEOUT = 190;
 const GAP = 40;
 /** A heartbeat interval that saves events, for the sweeps that are not about timers. */
-const RARELY = 60;
+const LONG_INTERVAL = 60;
 
 const timeout = { name: 'a timeout passes' } as const;
 const restart = { name: 's1 restarts' } as const;
@@ -54,7 +54,7 @@ const steps: Step[] = [
   ...terms.flatMap((term) => [asksForVote('p4', term), leads(term)]),
   p1Agrees,
   answers('p1 says no', ['p1'], { isWilling: false }),
-  answers('p1 answers from a newer term', ['p1'], { ahead: 1 }),
+  answers('p1 answers from a newer term', ['p1'], { isAhead: true }),
   timeout,
   restart,
 ];
@@ -63,7 +63,8 @@ const preVotes = terms.map((term) => asksForPreVote('p4', term));
 /** The steps that lead to each state. A candidate or pre-candidate is one vote short of a majority. */
 function stepsTo({ preVote = false }: raft.Setup) {
   const voted = [asksForVote('p4', 'a newer term')];
-  const candidate = [timeout, ...(preVote ? [bothAgree] : []), p2Agrees];
+  const standing = [timeout, ...(preVote ? [bothAgree] : [])];
+  const candidate = [...standing, p2Agrees];
   const leader = [...candidate, p1Agrees];
   return {
     'has voted': voted,
@@ -71,6 +72,7 @@ function stepsTo({ preVote = false }: raft.Setup) {
     'is a pre-candidate': [...voted, timeout, p2Agrees],
     'has given up as a pre-candidate': [timeout, leads('the same term')],
     'is a candidate': candidate,
+    'has timed out as a candidate': [...standing, timeout],
     leads: leader,
     'has been deposed': [...leader, leads('a much newer term')],
     'has led without answers for a timeout': [...leader, timeout],
@@ -95,7 +97,15 @@ const lasting = [
 const keptUp = (some: readonly Step[]) =>
   repeated(some, { times: some.includes(timeout) ? 2 : 12 / some.length }).flat();
 
+export const bothOptions = { preVote: true, checkQuorum: true };
 const withOptions = [...optionRules, ...inAnyRun];
+
+const answersFromAhead = [
+  answers('p2 answers its first preVote', ['p2'], { to: 'preVote', nth: 0, isAhead: true }),
+  ...(['preVote', 'requestVote', 'appendEntries'] as const).map((to) =>
+    answers(`p2 answers its latest ${to}`, ['p2'], { to, isAhead: true }),
+  ),
+];
 
 /** Only the last of these may change the role of s1, and all arrive before its next timeout. */
 const rivalAsks = [
@@ -125,6 +135,14 @@ export const playedSweeps: readonly Test[] = [
   }),
 
   raft.partD.sweep({
+    id: 'two-steps',
+    title: 'a pre-candidate that has voted for p4 meets every sequence of two messages, timeouts and restarts',
+    properties: withOptions,
+    dimensions: { steps: sequencesOf([...steps, ...preVotes], 2, 2) },
+    world: ({ steps }) => world([...stepsTo(bothOptions)['is a pre-candidate'], ...steps], bothOptions),
+  }),
+
+  raft.partD.sweep({
     id: 'rival-logs',
     title: 'in each role, a server is asked for pre-votes and votes by a candidate whose log is a little different',
     properties: withOptions,
@@ -138,7 +156,7 @@ export const playedSweeps: readonly Test[] = [
       checkQuorum: [false, true],
     },
     world({ s1, 'length of its log': length, 'its last term': term, checkQuorum, ...rival }) {
-      const setup = { preVote: true, checkQuorum, heartbeatInterval: RARELY };
+      const setup = { preVote: true, checkQuorum, heartbeatInterval: LONG_INTERVAL };
       const rivalLog = logOf(
         length + rival['the log of p3 is longer by'],
         term + rival['and ends in a term that is later by'],
@@ -157,21 +175,17 @@ export const playedSweeps: readonly Test[] = [
         'is a pre-candidate',
         'has given up as a pre-candidate',
         'is a candidate',
+        'has timed out as a candidate',
         'leads',
         'has led without answers for a timeout',
         'has led without answers for two timeouts',
       ] as State[],
-      'the newer term answers': sequencesOf(['preVote', 'requestVote', 'appendEntries'] as const, 2, 2),
-      'it is newer by': [1, 2],
+      'from a newer term': sequencesOf(answersFromAhead, 2, 2),
     },
     world(it) {
-      const setup = { preVote: true, checkQuorum: true, heartbeatInterval: RARELY };
+      const setup = { ...bothOptions, heartbeatInterval: LONG_INTERVAL };
       const to = stepsTo(setup);
-      const rounds = it['the newer term answers'].flatMap((type) => [
-        ...to[it.s1],
-        answersAll('p2'),
-        answers('p2 answers from a newer term', ['p2'], { to: type, ahead: it['it is newer by'] }),
-      ]);
+      const rounds = it['from a newer term'].flatMap((last) => [...to[it.s1], answersAll('p2'), last]);
       return world([...to['has been deposed'], ...rounds], setup);
     },
   }),
