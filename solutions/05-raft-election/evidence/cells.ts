@@ -115,7 +115,10 @@ export const cells = [
 
   table('appendReply', { role, term, success: whether(({ success }) => success), awaited }, [
     yesFromLaterTerm('success'),
-    { when: { role: 'candidate', awaited: 'yes' }, because: 'A candidate has not led its term, so it has sent no heartbeat in it.' },
+    {
+      when: { role: 'candidate', awaited: 'yes' },
+      because: 'A candidate has not led its term, so it has sent no heartbeat in it.',
+    },
     {
       when: { role: 'candidate', term: 'equal', success: 'yes' },
       because: 'A candidate has not led its term, so nobody has accepted a heartbeat from it.',
