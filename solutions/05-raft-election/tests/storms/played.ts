@@ -138,7 +138,7 @@ export const playedStorms: readonly Test[] = [
     title: `${title}, and they begin by asking for pre-votes`,
     properties: [raft.preVoteAnswered, raft.preVoteFirst],
     features: ['preVote', 'logs'],
-    seeds: 21,
+    seeds: 30,
     world: (draw) => amongPlayed(draw, (feature) => feature !== 'checkQuorum', { opensWithPreVotes: true }),
   }),
 ];

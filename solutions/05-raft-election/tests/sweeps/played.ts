@@ -144,14 +144,14 @@ export const playedSweeps: readonly Test[] = [
 
   raft.partD.sweep({
     id: 'rival-logs',
-    title: 'in each role, a server is asked for pre-votes and votes by a candidate whose log is a little different',
+    title: 'in each role, a server is asked for pre-votes and votes by a candidate with each kind of log',
     properties: withOptions,
     dimensions: {
       s1: roles,
       // One less than 10 has fewer digits.
       'length of its log': [2, 10],
       'its last term': [2, 10],
-      'the log of p3 is longer by': [-1, 0, 1],
+      'the log of p3 is longer by': [-1, 0, 1, 100],
       'and ends in a term that is later by': [-1, 0, 1],
       checkQuorum: [false, true],
     },
