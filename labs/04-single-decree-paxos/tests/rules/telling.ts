@@ -75,6 +75,8 @@ interface Telling extends Knowledge {
   readonly waiting: { [proposer: NodeId]: { [learner: NodeId]: true } };
   /** The last event in which it received a message. */
   heard: number;
+  /** The last event in which a proposer received a promise. */
+  promisedIn: number;
   /** What agents owe, ordered by deadline. */
   owed: {
     readonly from: NodeId;
@@ -121,6 +123,7 @@ export const whoKnowsTells = property<Telling>({
       told: {},
       waiting: {},
       heard: -1,
+      promisedIn: -1,
       owed: [],
       owes: false,
     };
@@ -128,7 +131,10 @@ export const whoKnowsTells = property<Telling>({
   on: {
     status(state, fact) {
       knowledge.on.status(state, fact);
-      if (state.of[fact.node]?.status.phase === 'ready') delete state.waiting[fact.node];
+      // A proposer that finds nothing to propose is `ready`, or goes back to `idle` on that promise.
+      const phase = state.of[fact.node]?.status.phase;
+      if (phase === 'ready' || (phase === 'idle' && state.promisedIn === eventOf(fact.ref)))
+        delete state.waiting[fact.node];
       return state;
     },
     crash(state, fact) {
@@ -146,6 +152,7 @@ export const whoKnowsTells = property<Telling>({
       if (node === state.distinguished) state.heard = eventOf(ref);
       const its = state.of[node];
       if (its === undefined) return state;
+      if (fact.message.type === 'promise' && its.status.phase === 'prepare') state.promisedIn = eventOf(ref);
       if (fact.message.type === 'query') entry(state.waiting, node, {})[from] = true;
       if (its.knows === null) return state;
       for (const to in state.waiting[node]) {
