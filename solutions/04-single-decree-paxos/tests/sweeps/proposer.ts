@@ -49,7 +49,7 @@ const lostAccepts: Condition = {
   during: (from, to) => ({ filters: [filters.drop({ type: 'accept', to: ['a2', 'a3'], window: [from, to] })] }),
 };
 
-const troubles = [conditions.cut({ to: 'p1' }, 'late'), lostAccepts];
+const obstacles = [conditions.cut({ to: 'p1' }, 'late'), lostAccepts];
 
 /** The next request comes during phase 1, during phase 2, or after a few timeouts. */
 const gaps = [1.25 * HOP, 3.25 * HOP, 35 * DELTA];
@@ -66,7 +66,7 @@ function requestsWorld(it: {
 const requestsOf = (...steps: Step[]) => sequencesOf(steps, 1, 3).filter(([first]) => first !== reboot);
 
 interface Stall {
-  readonly first: Step;
+  readonly 'first request': Step;
   readonly 'stalled hop': number;
   readonly 'length of the stall in ms': number;
   readonly meanwhile: readonly Step[];
@@ -80,7 +80,7 @@ function stallWorld(it: Stall): PlannedWorld {
   const stall = stalled({ start: DELTA, delay: HOP, hop, match, for: it['length of the stall in ms'] });
   const meanwhile = inTurn(it.meanwhile, { from: stall.from + HOP, gap: HOP / 4 });
   const afterwards = inTurn(it.afterwards, { from: stall.to + 2 * DELTA, gap: DELTA });
-  return world(afterwards.end, [it.first.at(DELTA), stall, ...meanwhile.parts, ...afterwards.parts]);
+  return world(afterwards.end, [it['first request'].at(DELTA), stall, ...meanwhile.parts, ...afterwards.parts]);
 }
 
 /** A rival's proposal, by how far its number is below that of the prepare. */
@@ -113,7 +113,7 @@ export const proposerSweeps = [
     id: 'proposer-requests',
     title: 'one proposer gets every sequence of up to three requests and restarts, while messages are lost or late',
     properties: [...ofPartB, paxos.proposerStatus],
-    dimensions: { requests: requestsOf(propose, lead, reboot), 'gap between them in ms': gaps, meanwhile: troubles },
+    dimensions: { requests: requestsOf(propose, lead, reboot), 'gap between them in ms': gaps, meanwhile: obstacles },
     world: requestsWorld,
   }),
 
@@ -123,10 +123,12 @@ export const proposerSweeps = [
     properties: [paxos.p2c, paxos.uniqueNumbers, paxos.onlyProposed, paxos.chosenInTheEnd],
     dimensions: {
       'reported values': sequencesOf([null, 'x', 'y'], 3, 3),
-      'their numbers are lower by': sequencesOf([1, 2, 3], 3, 3).filter((ages) => new Set(ages).size === 3),
+      'how far their numbers are below the prepared one': sequencesOf([1, 2, 3], 3, 3).filter(
+        (ages) => new Set(ages).size === 3,
+      ),
     },
     skips: (it) => it['reported values'].filter((value) => value !== null).length < 2,
-    world: (it) => reportsWorld(it['reported values'], it['their numbers are lower by']),
+    world: (it) => reportsWorld(it['reported values'], it['how far their numbers are below the prepared one']),
   }),
 
   paxos.partB.sweep({
@@ -134,11 +136,11 @@ export const proposerSweeps = [
     title: 'all messages of one type are lost, for dozens of attempts or for hundreds',
     properties: [paxos.chosenInTheEnd],
     dimensions: {
-      lost: ['prepare', 'promise', 'accept'],
+      'lost messages': ['prepare', 'promise', 'accept'],
       'duration in Δ': [paxos.LONG_OUTAGE, 2000],
       distinguishedLearner: [false, true],
     },
-    world({ lost, 'duration in Δ': duration, distinguishedLearner }) {
+    world({ 'lost messages': lost, 'duration in Δ': duration, distinguishedLearner }) {
       const cast = {
         proposers: 1,
         acceptors: 1,
@@ -163,14 +165,14 @@ export const proposerSweeps = [
     title: 'an attempt stalls at each hop, while a rival acts or agents restart',
     properties: ofPartB,
     dimensions: {
-      first: [propose, lead],
+      'first request': [propose, lead],
       'stalled hop': [1, 2, 3, 4],
       'length of the stall in ms': [3 * DELTA, 40 * DELTA],
       meanwhile: [[proposeAt('p2')], [leadAt('p2')], [reboot, propose], [restart(...acceptors)]],
       afterwards: [[], [propose]],
     },
     // Without a value, there are only two hops.
-    skips: ({ first, 'stalled hop': hop }) => first === lead && hop > 2,
+    skips: ({ 'first request': first, 'stalled hop': hop }) => first === lead && hop > 2,
     world: stallWorld,
   }),
 
@@ -182,7 +184,7 @@ export const proposerSweeps = [
     dimensions: {
       requests: requestsOf(query, propose, lead, reboot),
       'gap between them in ms': gaps,
-      meanwhile: troubles,
+      meanwhile: obstacles,
     },
     skips: ({ requests }) => !requests.includes(query),
     world: requestsWorld,

@@ -42,9 +42,9 @@ export const survivorsSweep = testsOf('C', withReference(paxos.protocol, 'accept
     proposers: [2, promises.proposers.to],
     learners: [1, 2, 3],
     'Δ in ms': endsOf(promises.delta),
-    'until then': [conditions.idle, deafLearners, twoHalves],
+    'at first': [conditions.idle, deafLearners, twoHalves],
   },
-  world({ 'Δ in ms': delta, 'until then': condition, ...cast }) {
+  world({ 'Δ in ms': delta, 'at first': condition, ...cast }) {
     const nodes = paxos.agents({ ...cast, delta });
     const last = `p${cast.proposers}`;
     const acceptors = paxos.anyAcceptor(cast.acceptors);

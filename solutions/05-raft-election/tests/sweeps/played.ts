@@ -53,7 +53,7 @@ const terms = ['an older term', 'the same term', 'a newer term'] as const;
 const steps: Step[] = [
   ...terms.flatMap((term) => [asksForVote('p4', term), leads(term)]),
   p1Agrees,
-  answers('p1 says no', ['p1'], { isWilling: false }),
+  answers('p1 says no if it may', ['p1'], { isWilling: false }),
   answers('p1 answers from a newer term', ['p1'], { isAhead: true }),
   timeout,
   restart,
@@ -67,21 +67,21 @@ function stepsTo({ preVote = false }: raft.Setup) {
   const candidate = [...standing, p2Agrees];
   const leader = [...candidate, p1Agrees];
   return {
-    'has voted': voted,
-    follows: [leads('a newer term')],
-    'is a pre-candidate': [...voted, timeout, p2Agrees],
-    'has given up as a pre-candidate': [timeout, leads('the same term')],
-    'is a candidate': candidate,
-    'has timed out as a candidate': [...standing, timeout],
-    leads: leader,
-    'has been deposed': [...leader, leads('a much newer term')],
-    'has led without answers for a timeout': [...leader, timeout],
-    'has led without answers for two timeouts': [...leader, timeout, timeout],
+    'follower that has voted': voted,
+    'follower of p4': [leads('a newer term')],
+    'pre-candidate': [...voted, timeout, p2Agrees],
+    'pre-candidate that has given up': [timeout, leads('the same term')],
+    candidate,
+    'candidate that has timed out': [...standing, timeout],
+    leader,
+    'deposed leader': [...leader, leads('a much newer term')],
+    'leader without answers for a timeout': [...leader, timeout],
+    'leader without answers for two timeouts': [...leader, timeout, timeout],
   };
 }
 type State = keyof ReturnType<typeof stepsTo>;
 
-const roles: State[] = ['has voted', 'is a pre-candidate', 'is a candidate', 'leads'];
+const roles: State[] = ['follower that has voted', 'pre-candidate', 'candidate', 'leader'];
 
 /** These show whom s1 has voted for, when its timer ends, and whether it has kept votes from an earlier election. */
 const probes = [asksForVote('p3', 'the same term'), timeout, p1Agrees];
@@ -101,13 +101,13 @@ export const bothOptions = { preVote: true, checkQuorum: true };
 const withOptions = [...optionRules, ...inAnyRun];
 
 const answersFromAhead = [
-  answers('p2 answers its first preVote', ['p2'], { to: 'preVote', nth: 0, isAhead: true }),
+  answers('p2 answers the first preVote', ['p2'], { to: 'preVote', nth: 0, isAhead: true }),
   ...(['preVote', 'requestVote', 'appendEntries'] as const).map((to) =>
-    answers(`p2 answers its latest ${to}`, ['p2'], { to, isAhead: true }),
+    answers(`p2 answers the latest ${to}`, ['p2'], { to, isAhead: true }),
   ),
 ];
 
-/** Only the last of these may change the role of s1, and all arrive before its next timeout. */
+/** Only the last of these may change the role of s1, so all find it in the same one. */
 const rivalAsks = [
   atOnce([...terms.map((term) => asksForPreVote('p3', term)), asksForVote('p3', 'an older term')]),
   asksForVote('p3', 'the same term'),
@@ -125,13 +125,13 @@ export const playedSweeps: readonly Test[] = [
     dimensions: {
       preVote: [false, true],
       checkQuorum: [false, true],
-      s1: [...roles, 'follows', 'has been deposed'] as State[],
-      'again and again': [...lasting, ...preVotes.map((step) => [step])],
+      'state of s1': [...roles, 'follower of p4', 'deposed leader'] as State[],
+      'repeated steps': [...lasting, ...preVotes.map((step) => [step])],
     },
-    skips: ({ preVote, checkQuorum, s1, 'again and again': [step] }) =>
-      !preVote && (!checkQuorum || s1 === 'is a pre-candidate' || preVotes.some((it) => it === step)),
-    world: ({ s1, 'again and again': some, ...setup }) =>
-      world([...stepsTo(setup)[s1], ...keptUp(some), ...probes], setup),
+    skips: ({ preVote, checkQuorum, 'state of s1': state, 'repeated steps': [step] }) =>
+      !preVote && (!checkQuorum || state === 'pre-candidate' || preVotes.some((it) => it === step)),
+    world: ({ 'state of s1': state, 'repeated steps': some, ...setup }) =>
+      world([...stepsTo(setup)[state], ...keptUp(some), ...probes], setup),
   }),
 
   raft.partD.sweep({
@@ -139,7 +139,7 @@ export const playedSweeps: readonly Test[] = [
     title: 'a pre-candidate that has voted for p4 meets every sequence of two messages, timeouts and restarts',
     properties: withOptions,
     dimensions: { steps: sequencesOf([...steps, ...preVotes], 2, 2) },
-    world: ({ steps }) => world([...stepsTo(bothOptions)['is a pre-candidate'], ...steps], bothOptions),
+    world: ({ steps }) => world([...stepsTo(bothOptions)['pre-candidate'], ...steps], bothOptions),
   }),
 
   raft.partD.sweep({
@@ -147,46 +147,49 @@ export const playedSweeps: readonly Test[] = [
     title: 'in each role, a server is asked for pre-votes and votes by a candidate with each kind of log',
     properties: withOptions,
     dimensions: {
-      s1: roles,
+      'state of s1': roles,
       // One less than 10 has fewer digits.
       'length of its log': [2, 10],
       'its last term': [2, 10],
-      'the log of p3 is longer by': [-1, 0, 1, 100],
-      'and ends in a term that is later by': [-1, 0, 1],
+      'p3’s length minus that of s1': [-1, 0, 1, 100],
+      'p3’s last term minus that of s1': [-1, 0, 1],
       checkQuorum: [false, true],
     },
-    world({ s1, 'length of its log': length, 'its last term': term, checkQuorum, ...rival }) {
+    world({ 'state of s1': state, 'length of its log': length, 'its last term': term, checkQuorum, ...rival }) {
       const setup = { preVote: true, checkQuorum, heartbeatInterval: LONG_INTERVAL };
       const rivalLog = logOf(
-        length + rival['the log of p3 is longer by'],
-        term + rival['and ends in a term that is later by'],
+        length + rival['p3’s length minus that of s1'],
+        term + rival['p3’s last term minus that of s1'],
       );
-      return world([...stepsTo(setup)[s1], ...rivalAsks], setup, { log: logOf(length, term), rivalLog });
+      return world([...stepsTo(setup)[state], ...rivalAsks], setup, { log: logOf(length, term), rivalLog });
     },
   }),
 
   raft.partD.sweep({
     id: 'late-answers',
-    title:
-      'a former leader reaches a state, gets answers to all its old requests and then one from a newer term; twice',
+    title: 'twice over, a former leader gets answers to all its old requests, and then one from a newer term',
     properties: withOptions,
     dimensions: {
-      s1: [
-        'is a pre-candidate',
-        'has given up as a pre-candidate',
-        'is a candidate',
-        'has timed out as a candidate',
-        'leads',
-        'has led without answers for a timeout',
-        'has led without answers for two timeouts',
+      'state of s1': [
+        'pre-candidate',
+        'pre-candidate that has given up',
+        'candidate',
+        'candidate that has timed out',
+        'leader',
+        'leader without answers for a timeout',
+        'leader without answers for two timeouts',
       ] as State[],
-      'from a newer term': sequencesOf(answersFromAhead, 2, 2),
+      'answers from a newer term': sequencesOf(answersFromAhead, 2, 2),
     },
     world(it) {
       const setup = { ...bothOptions, heartbeatInterval: LONG_INTERVAL };
       const to = stepsTo(setup);
-      const rounds = it['from a newer term'].flatMap((last) => [...to[it.s1], answersAll('p2'), last]);
-      return world([...to['has been deposed'], ...rounds], setup);
+      const rounds = it['answers from a newer term'].flatMap((last) => [
+        ...to[it['state of s1']],
+        answersAll('p2'),
+        last,
+      ]);
+      return world([...to['deposed leader'], ...rounds], setup);
     },
   }),
 ];
