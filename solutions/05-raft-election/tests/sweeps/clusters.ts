@@ -93,7 +93,8 @@ export const clusterSweeps: readonly Test[] = [
   raft.partD.sweep({
     id: 'long-outage-options',
     title: `${outageTitle}; with preVote and checkQuorum`,
-    properties: [raft.randomTimeouts, ...optionRules, ...raft.earlierParts],
+    // Not `randomTimeouts`: the term never changes here, and a server may draw its timeout once for each term.
+    properties: [...optionRules, ...raft.earlierParts],
     dimensions: { ...outages, entries: [0, ...endsOf(raft.promises.entries)] },
     world: ({ times, servers, entries }) =>
       outage(servers, { ...times.options, ...bothOptions, term: 1, log: repeated(1, { times: entries }) }),
