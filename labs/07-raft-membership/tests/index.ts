@@ -30,7 +30,7 @@ export * from './rules/recovery.ts';
 export { isLeaving, resultOf, without } from './rules/requests.ts';
 export * from './rules/slowness.ts';
 export * from './rules/transfers.ts';
-export { configuration, machines, stormy } from './worlds/clusters.ts';
+export { configuration, entriesOf, machines, stormy } from './worlds/clusters.ts';
 export { type Demand, type Kind, promises } from './worlds/domain.ts';
 export { anyRequest, knownPart } from './worlds/operator.ts';
 export * from './worlds/property-tests.ts';

@@ -62,7 +62,7 @@ const memberBehind = violationKind(
     `Index ${index} is committed. At the end of the run, member ${node} has commitIndex ${commitIndex}.`,
 );
 
-/** The rule as a storm checks it: the operator's change succeeds, and all members apply a new command. */
+/** The rule as a storm checks it: the operator's change succeeds, and all members that are up apply a new command. */
 export const recovers = (rule: Rule) =>
   property<Recovery>({
     ...rule,
@@ -97,6 +97,10 @@ export const recovers = (rule: Rule) =>
       status(state, { node, after, ref }) {
         state.commits.add(after.commitIndex, ref);
         state.commitIndices.set(node, after.commitIndex);
+        return state;
+      },
+      crash(state, { node }) {
+        state.commitIndices.delete(node);
         return state;
       },
     },

@@ -31,18 +31,21 @@ export const change = (term: number, voters: string, learners?: string): raft.En
   command: { type: 'configuration', ...configuration(voters, learners) },
 });
 
+/** Builds the messages of a leader whose log has these entries. */
+export const messagesFor = (term: number, entries: readonly raft.Entry[]) =>
+  raft.messagesOf(
+    term,
+    entries.map((it) => it.term),
+    [],
+    (index) => entries[index - 1] as raft.Entry, // within the log
+  );
+
 /**
  * A scripted leader whose `log` lists entries, or just the terms of commands. It sends s1 the entries after
  * `prevLogIndex`, up to `last`.
  */
 export function leaderOf(id: NodeId, term: number, log: readonly (number | raft.Entry)[]) {
-  const entries = entriesOf(log);
-  const { append } = raft.messagesOf(
-    term,
-    entries.map((it) => it.term),
-    [],
-    (index) => entries[index - 1] as raft.Entry,
-  ); // within the log
+  const { append } = messagesFor(term, entriesOf(log));
   return (...piece: Parameters<typeof append>): Script => raft.says(id, append(...piece));
 }
 

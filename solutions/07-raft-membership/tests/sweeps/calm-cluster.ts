@@ -12,7 +12,7 @@ import {
   type WorkloadRequest,
 } from '#course';
 import * as raft from '#lab/07-raft-membership';
-import { addLearner, type Order } from './orders.ts';
+import { addLearner, demandOf, type Order } from './orders.ts';
 
 const { endsWhen, workload } = typed<raft.MembershipTypes>();
 
@@ -30,6 +30,15 @@ export interface Cluster {
   readonly machines: string;
   readonly configuration: raft.Configuration;
   readonly setup?: raft.Setup;
+}
+
+interface Course {
+  /** What the operator asks for before healing. Afterwards it keeps requesting the changes that are not yet made. */
+  readonly orders: readonly Order[];
+  readonly happenings: readonly Partial<Disturbed<raft.MembershipRequest>>[];
+  readonly healAt: number;
+  /** A server that stays down after healing. */
+  readonly lost?: NodeId | undefined;
 }
 
 interface Progress {
@@ -59,7 +68,7 @@ function isOver({ wishes, configuration, index, lateIndex }: Progress, commitInd
 }
 
 /** The latecomer and the operator first try the server that seems to lead, and then all of them. */
-function insisting(servers: NodeId[], first: raft.Configuration, healAt: number, demand: raft.Demand, retried?: Order) {
+function insisting(servers: NodeId[], first: raft.Configuration, { orders, healAt, lost }: Course) {
   function wishFor(state: Progress, asked: readonly NodeId[]): WorkloadRequest<raft.MembershipRequest>[] {
     const wishes = state.wishes ?? [];
     const done = wishes.findIndex((it) => isStillWanted(it, state.configuration));
@@ -70,7 +79,7 @@ function insisting(servers: NodeId[], first: raft.Configuration, healAt: number,
 
   /** A server that has been removed returns with what it knew then, and a new one must learn everything. */
   const wishesAfter = ({ configuration }: Progress): Order[] => [
-    ...(retried === undefined ? [] : [retried]),
+    ...orders,
     ...servers
       .filter((id) => !raft.isMember(configuration, id))
       .slice(0, 1)
@@ -81,7 +90,7 @@ function insisting(servers: NodeId[], first: raft.Configuration, healAt: number,
   return workload<Progress>({
     init: () => ({
       state: {
-        demand,
+        demand: demandOf(orders),
         configuration: first,
         index: 0,
         lateIndex: null,
@@ -93,7 +102,8 @@ function insisting(servers: NodeId[], first: raft.Configuration, healAt: number,
     }),
     onTime(state, key) {
       const asked = state.wishes === null ? [state.leader] : servers;
-      state.wishes ??= wishesAfter(state);
+      // The handout promises that a change succeeds only when all servers are up.
+      state.wishes ??= lost === undefined ? wishesAfter(state) : [];
       const commands = state.lateIndex === null ? asked.map((node) => ({ node, after: 0, request: command })) : [];
       return { state, requests: [...commands, ...wishFor(state, asked)], wake: [{ after: 3 * raft.INTERVAL, key }] };
     },
@@ -110,30 +120,11 @@ function insisting(servers: NodeId[], first: raft.Configuration, healAt: number,
   });
 }
 
-/** What the features of `domain.ts` see. */
-export const demandOf = (orders: readonly Order[], reads: boolean): raft.Demand => ({
-  kinds: orders.map((order) => {
-    const request = order.withId(0);
-    return request.type === 'remove' && request.server !== 's1' ? 'removeOther' : request.type;
-  }),
-  reads,
-  isSteady: false,
-  firstId: 1,
-  burst: 1,
-  changes: 1,
-});
-
-interface Course {
-  /** What the operator asks for before healing, and the change that it keeps requesting afterwards, if any. */
-  readonly orders: readonly Order[];
-  readonly retried: Order | undefined;
-  readonly happenings: readonly Partial<Disturbed<raft.MembershipRequest>>[];
-  readonly healAt: number;
-}
-
-export function calmCluster(cluster: Cluster, { orders, retried, happenings, healAt }: Course): PlannedWorld {
+export function calmCluster(cluster: Cluster, course: Course): PlannedWorld {
+  const { happenings, healAt, lost } = course;
   const { machines, configuration, setup } = cluster;
   const servers = machines.split(' ');
+  const up = servers.filter((id) => id !== lost);
   const timeouts = { electionTimeoutMin: TIMEOUT.min, electionTimeoutMax: TIMEOUT.max };
   // The other voters start late, so that s1 wins the first election.
   const lateStarts = raft
@@ -144,20 +135,16 @@ export function calmCluster(cluster: Cluster, { orders, retried, happenings, hea
     network: { delay: raft.DELAY },
     requests: [{ at: START - raft.MOMENT, node: 's1', request: raft.put('ann', 1, 'a') }],
     healAt,
+    up,
     until: healAt + raft.RECOVERY * TIMEOUT.max,
     endsWhen: endsWhen<Progress>({
-      holds: (statuses, state) => isOver(state, (id) => statuses[servers.indexOf(id)]?.commitIndex ?? 0),
+      holds: (statuses, state) =>
+        isOver(state, (id) => (id === lost ? Infinity : (statuses[up.indexOf(id)]?.commitIndex ?? 0))),
       for: 0,
     }),
   };
   return {
     plan: disturbed(plan, ...lateStarts, ...happenings),
-    workload: insisting(servers, configuration, healAt, demandOf(orders, true), retried),
+    workload: insisting(servers, configuration, course),
   };
 }
-
-/** The rules of a part's storms, and the deadline for an answer that holds however the followers behave. */
-export const withAnswers = (rules: typeof raft.stormRules.C, rule = raft.changesMade) => [
-  ...rules,
-  raft.openRequestsAnswered(rule),
-];

@@ -1,80 +1,113 @@
 /** One request, while one condition lasts. */
 import { type Condition, conditions, endsOf, type Test, testsOf } from '#course';
 import * as raft from '#lab/07-raft-membership';
-import { type Cluster, calmCluster, START, TIMEOUT, withAnswers } from './calm-cluster.ts';
-import { addLearner, clientsAt, type Order, orderAt, promote, reconfigure, remove, transfer } from './orders.ts';
+import { type Cluster, calmCluster, START, TIMEOUT } from './calm-cluster.ts';
+import { clientsAt, type Order, orderAt, promote, reconfigure, remove, transfer } from './orders.ts';
+import { withAnswers } from './rules.ts';
 
-const { cut, down, silent, slow } = conditions;
+const { cut, down, idle, silent, slow } = conditions;
 
-const cluster = { machines: 's1 s2 s3 s4', configuration: raft.configuration('s1 s2', 's3') };
+/** Longer than a leader may leave a request unanswered, in ms. */
+const LONG = raft.PROMOTION + 1.5 * raft.INTERVAL;
 
-/** Longer than any wait of a leader that the handout allows, in ms. */
-const LONG = 3 * TIMEOUT.max + raft.INTERVAL;
-
-/** When the request arrives and when the condition ends, in ms after it began. */
+/** When the conditions begin and end, and when the request arrives, in ms after `START`. */
 const timings = [
-  { name: 'briefly, from just before the request', asks: 1, lasts: 0.8 * TIMEOUT.min },
-  { name: 'long, from just before the request', asks: 1, lasts: LONG },
-  { name: 'long, until just after the request', asks: LONG - raft.INTERVAL, lasts: LONG },
+  { name: 'for about a timeout', begins: 0, asks: 1, ends: TIMEOUT.min },
+  { name: 'until long after the request', begins: 0, asks: 1, ends: LONG },
+  { name: 'from the third hop of the request on', begins: 1 + 1.5 * raft.DELAY, asks: 1, ends: 3 * TIMEOUT.max },
+  { name: 'from long before the request', begins: 0, asks: 2.5 * TIMEOUT.max, ends: 3.5 * TIMEOUT.max },
 ];
+type Timing = (typeof timings)[number];
 
-/** A round trip to the voter is a little shorter than any timeout, and one to the learner is a little longer. */
-const troubles: readonly Condition[] = [
-  slow('s2', 0.45 * TIMEOUT.min),
-  slow('s3', 0.55 * TIMEOUT.max),
-  ...['s2', 's3'].flatMap((node) => [silent(node, 'late'), cut({ to: node })]),
-];
+/** A round trip to a slow server takes this many of the longest timeouts. */
+const slowBy = (node: string, timeouts: number) => slow(node, (timeouts * TIMEOUT.max) / 2);
 
-function during(cluster: Cluster, request: Order, condition: Condition, { asks, lasts }: (typeof timings)[number]) {
-  const requests = [...clientsAt(START, 'early'), ...orderAt(START + asks, request, 1)];
-  const happenings = [condition.during(START, START + lasts), { requests }];
-  return calmCluster(cluster, { orders: [request], retried: request, happenings, healAt: START + lasts });
+type Trouble = Condition<raft.MembershipRequest>;
+
+/** A command every so many ms, each with a client and a key of its own. */
+const load = (every: number): Trouble =>
+  conditions.steadyLoad(every, (nth) => {
+    const name = `${every}-${nth}`;
+    return { node: 's1', request: raft.put(`c${name}`, 1, 'c', `key${name}`) };
+  });
+
+function during(cluster: Cluster, request: Order, troubles: readonly Trouble[], { begins, asks, ends }: Timing) {
+  const happenings = [
+    ...troubles.map((it) => it.during(START + begins, START + ends)),
+    // A few commands, so that a server can fall several batches behind.
+    load(raft.INTERVAL / 4).during(START, START + raft.INTERVAL),
+    { requests: [...orderAt(START + asks, request, 1), ...clientsAt(START + asks + raft.INTERVAL, 'later')] },
+  ];
+  return calmCluster(cluster, { orders: [request], happenings, healAt: START + ends });
 }
+
+const leaves = remove('s1');
+
+const threeVoters = (checkQuorum: boolean): Cluster => ({
+  machines: 's1 s2 s3',
+  configuration: raft.configuration('s1 s2 s3'),
+  setup: { checkQuorum },
+});
+
+const withLearner = (voters: string, setup: raft.Setup): Cluster => ({
+  machines: 's1 s2 s3',
+  configuration: raft.configuration(voters, 's3'),
+  setup,
+});
 
 export const conditionSweeps: readonly Test[] = [
   testsOf('A', raft.protocol).sweep({
     id: 'lasting-promotion',
-    title: 'a learner is promoted while a server is slow or cut off',
+    title: 'a learner is promoted while it or the other voter is slow or cut off',
     properties: withAnswers(raft.stormRules.growing),
     dimensions: {
-      condition: troubles,
-      'it lasts': timings,
+      voter: [idle, silent('s2')],
+      learner: [slowBy('s3', 1.1), slowBy('s3', 2.5), cut({ to: 's3' })],
+      'that lasts': timings,
       maxEntries: endsOf(raft.promises.maxEntries),
     },
-    world: ({ condition, 'it lasts': timing, maxEntries }) =>
-      during({ ...cluster, setup: { maxEntries } }, promote('s3'), condition, timing),
+    // With large batches the learner is never far behind, whatever is committed.
+    skips: ({ voter, maxEntries }) => voter !== idle && maxEntries > 1,
+    world: ({ voter, learner, 'that lasts': timing, maxEntries }) =>
+      during(withLearner('s1 s2', { maxEntries }), promote('s3'), [voter, learner], timing),
+  }),
+
+  testsOf('B', raft.protocol).sweep({
+    id: 'lasting-transfer',
+    title: 'a leader is asked to hand over to a server that is slow or cut off',
+    properties: withAnswers(raft.stormRules.B),
+    dimensions: { successor: [slowBy('s2', 0.6), silent('s2', 'late'), down('s2')], 'that lasts': timings },
+    world: ({ successor, 'that lasts': timing }) => during(threeVoters(false), transfer('s2'), [successor], timing),
+  }),
+
+  testsOf('C', raft.protocol).sweep({
+    id: 'lasting-disruption',
+    title: 'the leader is replaced while another voter keeps standing for election, or while commands never rest',
+    properties: withAnswers(raft.stormRules.C),
+    dimensions: {
+      request: [transfer('s2'), leaves],
+      condition: [
+        { name: 's3 hears nothing', troubles: [cut({ to: 's3' })] },
+        { name: 'commands arrive faster than replies', troubles: [slowBy('s1', 0.5), load(0.8 * raft.INTERVAL)] },
+      ],
+      'that lasts': timings,
+    },
+    world: ({ request, condition, 'that lasts': timing }) =>
+      during(threeVoters(true), request, condition.troubles, timing),
   }),
 
   testsOf('D', raft.protocol).sweep({
-    id: 'lasting-conditions',
-    title: 'the voters or the leader are replaced while a server is slow or cut off',
+    id: 'lasting-joint-change',
+    title: 'the voters are replaced while an old or a new one is cut off',
     properties: withAnswers(raft.stormRules.D),
     dimensions: {
-      request: [transfer('s2'), remove('s1'), reconfigure('s1 s3'), reconfigure('s3')],
-      condition: troubles,
-      'it lasts': timings,
+      voters: ['s1', 's1 s2'],
+      request: [reconfigure('s1 s3'), reconfigure('s3'), leaves],
+      'cut off': ['s2', 's3'],
+      'that lasts': timings,
     },
-    world: ({ request, condition, 'it lasts': timing }) =>
-      during({ ...cluster, setup: { checkQuorum: true } }, request, condition, timing),
-  }),
-
-  testsOf('E', raft.protocol).sweep({
-    id: 'missed-changes',
-    title: 'a server is down while the others make a change and compact their logs',
-    properties: withAnswers(raft.stormRules.E, raft.earlierRules.liveness),
-    dimensions: {
-      request: [addLearner('s5'), promote('s4'), remove('s3'), reconfigure('s1 s2 s4')],
-      condition: ['s1', 's3', 's4'].map(down),
-      compactAfter: endsOf(raft.promises.compactAfter),
-    },
-    world({ request, condition, compactAfter }) {
-      // The first snapshot is due at about the index of the change.
-      const log = Array.from({ length: Math.max(0, compactAfter - 4) }, () => 1);
-      const setup = { checkQuorum: true, compactAfter, log };
-      const larger = { machines: 's1 s2 s3 s4 s5', configuration: raft.configuration('s1 s2 s3', 's4'), setup };
-      const healAt = START + raft.INTERVAL;
-      const happenings = [{ requests: orderAt(START, request, 1) }, condition.during(START + 1.5 * raft.DELAY, healAt)];
-      return calmCluster(larger, { orders: [request], retried: request, happenings, healAt });
-    },
+    skips: ({ voters, request, 'cut off': node }) => voters === 's1' && (request === leaves || node === 's2'),
+    world: ({ voters, request, 'cut off': node, 'that lasts': timing }) =>
+      during(withLearner(voters, { checkQuorum: true }), request, [silent(node, 'late')], timing),
   }),
 ];

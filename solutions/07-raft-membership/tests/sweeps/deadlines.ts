@@ -1,136 +1,118 @@
 /**
- * One valid request, asked once, while a server that it does not need stays away. Nothing heals and nobody retries, so
- * a leader that waits for that server is never rescued.
+ * One valid request, while a server that it does not need is down. Nothing heals, and neither the operator nor a client
+ * asks twice, so nothing rescues a leader that waits for that server or forgets a client.
  */
-import { conditions, disturbed, type NodeId, type PlannedWorld, type Rule, type Test, testsOf, typed } from '#course';
+import {
+  type AnyProperty,
+  crashOf,
+  disturbed,
+  endsOf,
+  type NodeId,
+  type PlannedWorld,
+  type Test,
+  testsOf,
+  typed,
+} from '#course';
 import * as raft from '#lab/07-raft-membership';
-import { demandOf } from './calm-cluster.ts';
-import { addLearner, type Order, promote, reconfigure, remove, transfer } from './orders.ts';
+import { addLearner, clientsAt, demandOf, type Order, orderAt, promote, reconfigure, remove } from './orders.ts';
+import { whileItLasts, withAnswers } from './rules.ts';
 
 const { endsWhen, workload } = typed<raft.MembershipTypes>();
 
-const MACHINES = 's1 s2 s3 s4 s5';
+/** The election timeout of s1, in ms. It outlasts a change, so that s1 stays in office even without a quorum. */
+const TIMEOUT = 10 * raft.INTERVAL;
 
-/** The election timeout of s1, in ms. Those of the others are longer than any deadline in heartbeat intervals. */
-const TIMEOUT = 2 * raft.INTERVAL;
+/** By then s1 must have answered its first command, or it is never asked. In ms. */
+const IN_OFFICE = TIMEOUT + 2.5 * raft.INTERVAL;
 
-interface Asking {
-  readonly demand: raft.Demand;
-  /** Whether s1 has committed an entry from its term. */
-  isInOffice: boolean;
-  isDone: boolean;
-}
+/** Then the learner has been caught up for long enough. In ms after `IN_OFFICE`. */
+const ASKS_AFTER = 2 * raft.INTERVAL + raft.MOMENT;
 
 interface Case {
   readonly voters: string;
   readonly request: Order;
-  readonly 'stays away': NodeId;
+  readonly down: NodeId;
 }
 
 const configurationOf = (voters: string) => raft.configuration(voters, 's4');
 
 /** Whether the handout's deadline applies. */
-function isOwed({ voters, request: order, 'stays away': away }: Case): boolean {
+function isOwed({ voters, request: order, down }: Case): boolean {
   const present = configurationOf(voters);
   const request = order.withId(1);
-  const isUp = (id: NodeId) => id !== away;
-  if (!raft.isMember(present, away)) return false;
-  if (request.type === 'transfer') return isUp(request.server) && raft.isQuorum(present, isUp);
-  const next = raft.resultOf(request, present);
-  return next !== null && raft.isQuorum(next, isUp) && (isUp('s4') || !raft.isVoter(next, 's4'));
+  const next = request.type === 'transfer' ? null : raft.resultOf(request, present);
+  if (next === null || !raft.isMember(present, down)) return false;
+  return raft.isQuorum(next, (id) => id !== down) && !(down === 's4' && raft.isVoter(next, down));
 }
 
-function withoutOne(
-  { voters, request, 'stays away': away }: Case,
-  timeout: number,
-  limit: number,
-  checkQuorum = false,
-) {
-  // A design that has not taken office by the time the server leaves is never asked.
-  const leavesAt = timeout + 2.5 * raft.INTERVAL;
-  const asksAfter = 2 * raft.INTERVAL + raft.MOMENT;
-  const until = leavesAt + asksAfter + limit + 2 * raft.INTERVAL;
-  const plan = {
-    nodes: raft.machines(MACHINES, configurationOf(voters), { all: { checkQuorum }, s1: raft.timeout(timeout) }),
-    network: { delay: raft.DELAY },
-    requests: [{ at: timeout + raft.INTERVAL, node: 's1', request: raft.put('ann', 1, 'a') }],
-    until,
-    endsWhen: endsWhen<Asking>({
-      holds: (statuses, { isDone }) => isDone || statuses.slice(1).some((it) => it?.role === 'leader'),
-      for: 0,
-    }),
-  };
-  const asking = workload<Asking>({
+interface Asking {
+  readonly demand: raft.Demand;
+  /** The answers that are still to come. */
+  awaited: number;
+}
+
+function askingOnce(order: Order, id: number) {
+  const asked = [...clientsAt(ASKS_AFTER - 1, 'early'), ...orderAt(ASKS_AFTER, order, id)];
+  return workload<Asking>({
     init: () => ({
-      state: { demand: demandOf([request], false), isInOffice: false, isDone: false },
-      wake: [{ after: leavesAt, key: 'ask' }],
+      state: { demand: demandOf([order], id), awaited: 1 + asked.length },
+      wake: [{ after: IN_OFFICE, key: 'ask' }],
     }),
     onTime(state) {
-      state.isDone = !state.isInOffice;
-      return {
-        state,
-        requests: state.isInOffice ? [{ node: 's1', after: asksAfter, request: request.withId(1) }] : [],
-      };
+      if (state.awaited > asked.length) return { state: { ...state, awaited: 0 } };
+      return { state, requests: asked.map(({ at, ...it }) => ({ ...it, after: at })) };
     },
-    onOutput(state, _, value) {
-      state.isInOffice ||= value.type === 'reply';
-      state.isDone ||= value.type === 'changed';
-      return { state };
+    onOutput(state, _, output) {
+      const isAwaited = output.type === 'reply' || (output.type === 'changed' && output.id === id);
+      return { state: isAwaited ? { ...state, awaited: state.awaited - 1 } : state };
     },
   });
-  const world: PlannedWorld = {
-    plan: disturbed(plan, conditions.down(away).during(leavesAt, until)),
-    workload: asking,
-  };
-  return world;
 }
 
-const dueWithin = (ms: number, rule: Rule) => Object.values(raft.slowOrStuck(raft.carriedOutWithin(ms, rule)));
+function withoutOne({ voters, request, down }: Case, checkQuorum: boolean, id = 1): PlannedWorld {
+  const setups = { all: { checkQuorum }, s1: raft.timeout(TIMEOUT) };
+  const plan = {
+    nodes: raft.machines('s1 s2 s3 s4 s5', configurationOf(voters), setups),
+    network: { delay: raft.DELAY },
+    requests: [{ at: TIMEOUT + raft.INTERVAL, node: 's1', request: raft.put('ann', 1, 'a') }],
+    until: IN_OFFICE + (raft.REPLY_WITHIN + 1) * TIMEOUT,
+    endsWhen: endsWhen<Asking>({ holds: (_, { awaited }) => awaited <= 0, for: 0 }),
+  };
+  const crash = crashOf([down])(IN_OFFICE + ASKS_AFTER - raft.DELAY);
+  return { plan: disturbed(plan, crash), workload: askingOnce(request, id) };
+}
+
+const withDeadline = (rules: readonly AnyProperty[], ms: number) => [
+  ...withAnswers(whileItLasts(rules)),
+  ...Object.values(raft.slowOrStuck(raft.carriedOutWithin(ms, raft.changesMade))),
+  raft.clientsStillAnswered,
+];
 
 export const deadlineSweeps: readonly Test[] = [
   testsOf('A', raft.protocol).sweep({
     id: 'change-without-one',
-    title: 'a leader is asked for a change while a server that it does not need is down',
-    properties: [...raft.stormRules.shrinking, ...dueWithin(raft.PROMOTION, raft.changesMade)],
+    title: 'the operator and some clients ask once, while a server that the change does not need is down',
+    properties: withDeadline(raft.stormRules.shrinking, raft.PROMOTION),
     dimensions: {
       voters: ['s1', 's1 s2', 's1 s2 s3'],
       request: [addLearner('s5'), promote('s4'), remove('s2'), remove('s4')],
-      'stays away': ['s2', 's3', 's4'],
+      down: ['s2', 's3', 's4'],
+      id: endsOf(raft.promises.firstId),
     },
     skips: (it) => !isOwed(it),
-    world: (it) => withoutOne(it, TIMEOUT, raft.PROMOTION),
-  }),
-
-  testsOf('B', raft.protocol).sweep({
-    id: 'transfer-without-one',
-    title: 'a leader is asked to hand over while a server that it does not need is down',
-    properties: [
-      ...raft.stormRules.B.filter(({ kind }) => kind !== 'eventually'),
-      ...dueWithin(raft.CHANGE, raft.transferCompletes),
-    ],
-    dimensions: {
-      voters: ['s1 s2', 's1 s2 s3'],
-      request: [transfer('s2')],
-      'stays away': ['s3', 's4'],
-      checkQuorum: [false, true],
-    },
-    skips: (it) => !isOwed(it),
-    world: (it) => withoutOne(it, 5 * raft.INTERVAL, raft.CHANGE, it.checkQuorum),
+    world: (it) => withoutOne(it, false, it.id),
   }),
 
   testsOf('D', raft.protocol).sweep({
     id: 'joint-change-without-one',
-    title: 'a leader is asked for other voters while a server that it does not need is down',
-    properties: [
-      ...raft.stormRules.D.filter(({ kind }) => kind !== 'eventually'),
-      ...dueWithin(raft.JOINT, raft.changesMade),
-    ],
+    title: 'the operator and some clients ask once, while a server that the joint change does not need is down',
+    properties: withDeadline(raft.stormRules.D, raft.PROMOTION + 10 * TIMEOUT + raft.CHANGE),
     dimensions: {
       voters: ['s1 s2 s3'],
       request: ['s1', 's1 s2', 's1 s4', 's1 s2 s4', 's1 s2 s3 s4'].map(reconfigure),
-      'stays away': ['s2', 's3', 's4'],
+      down: ['s2', 's3', 's4'],
     },
     skips: (it) => !isOwed(it),
-    world: (it) => withoutOne(it, TIMEOUT, raft.JOINT, true),
+    world: (it) => withoutOne(it, true),
   }),
 ];

@@ -34,3 +34,16 @@ export const orderAt = (at: number, order: Order, id: number): RequestPlan<raft.
   { at, node: 's1', request: order.withId(id) },
   ...clientsAt(at + raft.DELAY / 2, `${id}`),
 ];
+
+/** What the ranges and features of `domain.ts` see. */
+export const demandOf = (orders: readonly Order[], firstId = 1): raft.Demand => ({
+  kinds: orders.map((order) => {
+    const request = order.withId(0);
+    return request.type === 'remove' && request.server !== 's1' ? 'removeOther' : request.type;
+  }),
+  reads: true,
+  isSteady: false,
+  firstId,
+  burst: 1,
+  changes: 1,
+});

@@ -1,32 +1,22 @@
 /** The messages of one hop of a request are held up, and arrive after something else has happened. */
-import { conditions, type Disturbed, stalled, type Test, testsOf } from '#course';
+import { crashOf, type NodeId, stalled, type Test, testsOf } from '#course';
 import * as raft from '#lab/07-raft-membership';
-import { calmCluster, START, TIMEOUT, withAnswers } from './calm-cluster.ts';
-import { addLearner, type Order, orderAt, promote, reconfigure, remove, transfer } from './orders.ts';
+import { calmCluster, START } from './calm-cluster.ts';
+import { addLearner, type Order, orderAt, promote, remove, transfer } from './orders.ts';
+import { withAnswers } from './rules.ts';
 
-const VOTERS = ['s1', 's2', 's3'];
 const cluster = {
   machines: 's1 s2 s3 s4',
-  configuration: raft.configuration(VOTERS.join(' '), 's4'),
+  configuration: raft.configuration('s1 s2 s3', 's4'),
   setup: { checkQuorum: true },
 };
 
-/** A request, with the requests that undo it. */
-type Undoable = Order & { readonly undo: readonly Order[] };
+const undoneBy = (order: Order, ...undo: Order[]) => ({ ...order, undo });
 
-const undoneBy = (order: Order, ...undo: Order[]): Undoable => ({ ...order, undo });
-
-interface Meanwhile {
-  readonly name: string;
-  /** In ms. */
-  readonly lasts: number;
-  readonly from: (at: number, request: Undoable) => Partial<Disturbed<raft.MembershipRequest>>;
-}
-
-/** Any voter may lead by then. A heartbeat comes between two requests, and repeats what has been held up. */
+/** Any voter may lead by then. A heartbeat comes before each request, and repeats what has been held up. */
 const askingVoters = (at: number, orders: readonly Order[]) => ({
   requests: orders.flatMap((order, nth) =>
-    VOTERS.map((node, place) => ({
+    cluster.configuration.voters.map((node, place) => ({
       at: at + (nth + 1) * raft.INTERVAL,
       node,
       request: order.withId(10 * (nth + 1) + place),
@@ -34,24 +24,17 @@ const askingVoters = (at: number, orders: readonly Order[]) => ({
   ),
 });
 
-const ELECTION = TIMEOUT.max + raft.INTERVAL;
-
-const meanwhiles: readonly Meanwhile[] = [
-  { name: 'the request is undone', lasts: 2.5 * raft.INTERVAL, from: (at, { undo }) => askingVoters(at, undo) },
-  { name: 's1 restarts', lasts: ELECTION, from: (at) => conditions.down('s1').during(at, at + 1) },
-  { name: 's1 is cut off', lasts: ELECTION, from: (at) => conditions.silent('s1').during(at, at + ELECTION) },
-];
-
-function stalling(request: Undoable, hop: number, meanwhile: Meanwhile) {
-  const { filters, from, to } = stalled({ start: START, delay: raft.DELAY, hop, match: {}, for: meanwhile.lasts });
-  const happenings = [{ filters, requests: orderAt(START, request, 1) }, meanwhile.from(from, request)];
-  return calmCluster(cluster, { orders: [request], retried: request, happenings, healAt: to });
+/** Whether the cluster can do without this server after the request too. */
+function canSpare(lost: NodeId, order: Order): boolean {
+  const request = order.withId(1);
+  const after = request.type === 'transfer' ? null : raft.resultOf(request, cluster.configuration);
+  return raft.isQuorum(after ?? cluster.configuration, (id) => id !== lost);
 }
 
 export const stallSweeps: readonly Test[] = [
   testsOf('C', raft.protocol).sweep({
     id: 'stalled-requests',
-    title: 'a change or a transfer stalls at one hop, while it is undone or the leader fails',
+    title: 'a change or a transfer stalls at one hop, while it is undone or a server is lost for good',
     properties: withAnswers(raft.stormRules.C),
     dimensions: {
       request: [
@@ -61,23 +44,19 @@ export const stallSweeps: readonly Test[] = [
         undoneBy(transfer('s2'), transfer('s1')),
       ],
       hop: [1, 2, 3, 4],
-      meanwhile: meanwhiles,
-    },
-    world: ({ request, hop, meanwhile }) => stalling(request, hop, meanwhile),
-  }),
-
-  testsOf('D', raft.protocol).sweep({
-    id: 'stalled-joint-changes',
-    title: 'a joint change stalls at one hop, while it is undone or the leader fails',
-    properties: withAnswers(raft.stormRules.D),
-    dimensions: {
-      request: [
-        undoneBy(reconfigure('s1 s2 s4'), addLearner('s3'), reconfigure('s1 s2 s3')),
-        undoneBy(reconfigure('s2 s4'), addLearner('s1'), reconfigure('s1 s2')),
+      meanwhile: [
+        { name: 'the request is undone', lost: undefined },
+        { name: 's1 is lost', lost: 's1' },
+        { name: 's2 is lost', lost: 's2' },
       ],
-      hop: [2, 3, 4, 5, 6],
-      meanwhile: meanwhiles,
     },
-    world: ({ request, hop, meanwhile }) => stalling(request, hop, meanwhile),
+    skips: ({ request, meanwhile: { lost } }) => lost !== undefined && !canSpare(lost, request),
+    world({ request, hop, meanwhile: { lost } }) {
+      const lasts = lost === undefined ? (request.undo.length + 0.5) * raft.INTERVAL : raft.MOMENT;
+      const { filters, from, to } = stalled({ start: START, delay: raft.DELAY, hop, match: {}, for: lasts });
+      const meanwhile = lost === undefined ? askingVoters(from, request.undo) : crashOf([lost])(from);
+      const happenings = [{ filters, requests: orderAt(START, request, 1) }, meanwhile];
+      return calmCluster(cluster, { orders: [request], happenings, healAt: to, lost });
+    },
   }),
 ];
