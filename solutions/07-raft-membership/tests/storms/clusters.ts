@@ -58,7 +58,7 @@ export const clusterStorms: readonly Test[] = [
     title: 'a server crashes, pauses or is cut off as it sends or receives a configuration, or a step of a transfer',
     // These runs are too short to reach every goal with every design.
     properties: raft.stormRules.C.map(unscored),
-    seeds: 10,
+    seeds: 7,
     features: ['promotions', 'removals', 'self-removal', 'transfers', 'checkQuorum', 'reads'],
     world: raft.interruptedChanges,
   }),

@@ -35,6 +35,8 @@ export class Cluster {
   private readonly outbox: WorkloadRequest[];
   private readonly peers: readonly Peer[];
   private readonly sent = new Map<string, Sent[]>();
+  /** The first appendEntries that each peer received from s1. */
+  private readonly firstRequests = new Map<NodeId, raft.RaftMessage>();
   private rival: raft.Rival | undefined;
   /** Null before the first tick and after healing. */
   private tick: Tick | null = null;
@@ -82,6 +84,11 @@ export class Cluster {
     this.outbox.push({ node: from, after, request: { to: JUDGED, message }, optional: this.tick !== null });
   }
 
+  private repeatLast(kind: string, id: NodeId): void {
+    const last = this.sent.get(kind)?.findLast(({ from }) => from === id);
+    if (last !== undefined) this.repeat(last, this.setting.options.heartbeatInterval / 4);
+  }
+
   // ── Answers ───────────────────────────────────────────────────────────────────────────────────────────────────────
 
   /** A message from s1 has arrived at a played server. */
@@ -90,11 +97,11 @@ export class Cluster {
     const { options, demand } = this.setting;
     const peer = this.peers.find((it) => it.id === id) as Peer; // only they pass messages on
     this.termSeen = Math.max(this.termSeen, message.term);
+    if (message.type === 'appendEntries' && !this.firstRequests.has(id)) this.firstRequests.set(id, message);
     const isCounted = raft.isVoter(this.committed.configuration, id);
     const link = tick === null || this.isPlayed ? undefined : conditionOf(draw, tick.episode, id, isCounted);
     if (link === 'stuck' || link === 'refusing') {
-      const last = this.sent.get(link === 'stuck' ? 'success' : 'refusal')?.findLast(({ from }) => from === id);
-      if (last !== undefined) this.repeat(last, options.heartbeatInterval / 4);
+      this.repeatLast(link === 'stuck' ? 'success' : 'refusal', id);
       return;
     }
     if (link === 'deaf' || (link === 'unchanging' && raft.carriesChange(message))) return;
@@ -106,9 +113,18 @@ export class Cluster {
     if (message.type === 'timeoutNow') {
       const obeys = tick === null || draw.chance('obeys', episode) < 0.5;
       if (obeys && message.term === peer.term && isVoter(peer)) this.stand(peer, peer.term + 1, true);
+      else if (!obeys) this.refuseLate(peer);
     } else if (reply === undefined && this.rival?.server === peer) {
       this.hearReply(this.rival, message, draw.chance('goes on', episode) < 0.85);
     }
+  }
+
+  /** While s1 waits for its successor, an old refusal arrives, and the answer to a late copy of its first request. */
+  private refuseLate(peer: Peer): void {
+    this.repeatLast('refusal', peer.id);
+    const request = this.firstRequests.get(peer.id);
+    const reply = request && peer.answer(JUDGED, request);
+    if (reply !== undefined) this.send(peer.id, reply);
   }
 
   private hearReply(rival: raft.Rival, reply: raft.RaftMessage, goesOn: boolean): void {
