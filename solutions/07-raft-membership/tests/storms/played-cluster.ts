@@ -37,6 +37,8 @@ export class Cluster {
   private readonly sent = new Map<string, Sent[]>();
   /** The first appendEntries that each peer received from s1. */
   private readonly firstRequests = new Map<NodeId, raft.RaftMessage>();
+  /** The last episode in which each peer answered a timeoutNow with late replies. */
+  private readonly lateEpisodes = new Map<NodeId, number>();
   private rival: raft.Rival | undefined;
   /** Null before the first tick and after healing. */
   private tick: Tick | null = null;
@@ -113,14 +115,19 @@ export class Cluster {
     if (message.type === 'timeoutNow') {
       const obeys = tick === null || draw.chance('obeys', episode) < 0.5;
       if (obeys && message.term === peer.term && isVoter(peer)) this.stand(peer, peer.term + 1, true);
-      else if (!obeys) this.refuseLate(peer);
+      else if (!obeys) this.refuseLate(peer, episode);
     } else if (reply === undefined && this.rival?.server === peer) {
       this.hearReply(this.rival, message, draw.chance('goes on', episode) < 0.85);
     }
   }
 
-  /** While s1 waits for its successor, an old refusal arrives, and the answer to a late copy of its first request. */
-  private refuseLate(peer: Peer): void {
+  /**
+   * While s1 waits for its successor, an old refusal arrives, and the answer to a late copy of its first request. This
+   * happens once per episode: s1 may resend timeoutNow on every reply, and then the messages would keep doubling.
+   */
+  private refuseLate(peer: Peer, episode: number): void {
+    if (this.lateEpisodes.get(peer.id) === episode) return;
+    this.lateEpisodes.set(peer.id, episode);
     this.repeatLast('refusal', peer.id);
     const request = this.firstRequests.get(peer.id);
     const reply = request && peer.answer(JUDGED, request);
