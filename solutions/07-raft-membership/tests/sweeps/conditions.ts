@@ -22,18 +22,18 @@ type Timing = (typeof timings)[number];
 /** A round trip to a slow server takes this many of the longest timeouts. */
 const slowBy = (node: string, timeouts: number) => slow(node, (timeouts * TIMEOUT.max) / 2);
 
-type Trouble = Condition<raft.MembershipRequest>;
+type Lasting = Condition<raft.MembershipRequest>;
 
 /** A command every so many ms, each with a client and a key of its own. */
-const load = (every: number): Trouble =>
+const load = (every: number): Lasting =>
   conditions.steadyLoad(every, (nth) => {
     const name = `${every}-${nth}`;
     return { node: 's1', request: raft.put(`c${name}`, 1, 'c', `key${name}`) };
   });
 
-function during(cluster: Cluster, request: Order, troubles: readonly Trouble[], { begins, asks, ends }: Timing) {
+function during(cluster: Cluster, request: Order, parts: readonly Lasting[], { begins, asks, ends }: Timing) {
   const happenings = [
-    ...troubles.map((it) => it.during(START + begins, START + ends)),
+    ...parts.map((it) => it.during(START + begins, START + ends)),
     // A few commands, so that a server can fall several batches behind.
     load(raft.INTERVAL / 4).during(START, START + raft.INTERVAL),
     { requests: [...orderAt(START + asks, request, 1), ...clientsAt(START + asks + raft.INTERVAL, 'later')] },
@@ -63,51 +63,50 @@ export const conditionSweeps: readonly Test[] = [
     dimensions: {
       voter: [idle, silent('s2')],
       learner: [slowBy('s3', 1.1), slowBy('s3', 2.5), cut({ to: 's3' })],
-      'that lasts': timings,
+      timing: timings,
       maxEntries: endsOf(raft.promises.maxEntries),
     },
     // With large batches the learner is never far behind, whatever is committed.
     skips: ({ voter, maxEntries }) => voter !== idle && maxEntries > 1,
-    world: ({ voter, learner, 'that lasts': timing, maxEntries }) =>
+    world: ({ voter, learner, timing, maxEntries }) =>
       during(withLearner('s1 s2', { maxEntries }), promote('s3'), [voter, learner], timing),
   }),
 
   testsOf('B', raft.protocol).sweep({
     id: 'lasting-transfer',
-    title: 'a leader is asked to hand over to a server that is slow or cut off',
+    title: 'a leader is asked to hand over to a server that is slow, cut off or down',
     properties: withAnswers(raft.stormRules.B),
-    dimensions: { successor: [slowBy('s2', 0.6), silent('s2', 'late'), down('s2')], 'that lasts': timings },
-    world: ({ successor, 'that lasts': timing }) => during(threeVoters(false), transfer('s2'), [successor], timing),
+    dimensions: { successor: [slowBy('s2', 0.6), silent('s2', 'late'), down('s2')], timing: timings },
+    world: ({ successor, timing }) => during(threeVoters(false), transfer('s2'), [successor], timing),
   }),
 
   testsOf('C', raft.protocol).sweep({
     id: 'lasting-disruption',
-    title: 'the leader is replaced while another voter keeps standing for election, or while commands never rest',
+    title: 'a leader is asked to hand over or to leave, while a voter hears nothing or commands keep arriving',
     properties: withAnswers(raft.stormRules.C),
     dimensions: {
       request: [transfer('s2'), leaves],
       condition: [
-        { name: 's3 hears nothing', troubles: [cut({ to: 's3' })] },
-        { name: 'commands arrive faster than replies', troubles: [slowBy('s1', 0.5), load(0.8 * raft.INTERVAL)] },
+        { name: 's3 hears nothing', parts: [cut({ to: 's3' })] },
+        { name: 'commands arrive faster than replies', parts: [slowBy('s1', 0.5), load(0.8 * raft.INTERVAL)] },
       ],
-      'that lasts': timings,
+      timing: timings,
     },
-    world: ({ request, condition, 'that lasts': timing }) =>
-      during(threeVoters(true), request, condition.troubles, timing),
+    world: ({ request, condition, timing }) => during(threeVoters(true), request, condition.parts, timing),
   }),
 
   testsOf('D', raft.protocol).sweep({
     id: 'lasting-joint-change',
-    title: 'the voters are replaced while an old or a new one is cut off',
+    title: 'the voters are changed while a voter or a learner is cut off',
     properties: withAnswers(raft.stormRules.D),
     dimensions: {
       voters: ['s1', 's1 s2'],
       request: [reconfigure('s1 s3'), reconfigure('s3'), leaves],
-      'cut off': ['s2', 's3'],
-      'that lasts': timings,
+      'cut-off server': ['s2', 's3'],
+      timing: timings,
     },
-    skips: ({ voters, request, 'cut off': node }) => voters === 's1' && (request === leaves || node === 's2'),
-    world: ({ voters, request, 'cut off': node, 'that lasts': timing }) =>
+    skips: ({ voters, request, 'cut-off server': node }) => voters === 's1' && (request === leaves || node === 's2'),
+    world: ({ voters, request, 'cut-off server': node, timing }) =>
       during(withLearner(voters, { checkQuorum: true }), request, [silent(node, 'late')], timing),
   }),
 ];

@@ -20,7 +20,7 @@ import { whileItLasts, withAnswers } from './rules.ts';
 const { endsWhen, workload } = typed<raft.MembershipTypes>();
 
 /** The election timeout of s1, in ms. It outlasts a change, so that s1 stays in office even without a quorum. */
-const TIMEOUT = 10 * raft.INTERVAL;
+const TIMEOUT = 20 * raft.INTERVAL;
 
 /** By then s1 must have answered its first command, or it is never asked. In ms. */
 const IN_OFFICE = TIMEOUT + 2.5 * raft.INTERVAL;
@@ -90,21 +90,21 @@ const withDeadline = (rules: readonly AnyProperty[], ms: number) => [
 
 export const deadlineSweeps: readonly Test[] = [
   testsOf('A', raft.protocol).sweep({
-    id: 'change-without-one',
+    id: 'change-while-one-is-down',
     title: 'the operator and some clients ask once, while a server that the change does not need is down',
     properties: withDeadline(raft.stormRules.shrinking, raft.PROMOTION),
     dimensions: {
       voters: ['s1', 's1 s2', 's1 s2 s3'],
       request: [addLearner('s5'), promote('s4'), remove('s2'), remove('s4')],
       down: ['s2', 's3', 's4'],
-      id: endsOf(raft.promises.firstId),
+      'request id': endsOf(raft.promises.firstId),
     },
     skips: (it) => !isOwed(it),
-    world: (it) => withoutOne(it, false, it.id),
+    world: (it) => withoutOne(it, false, it['request id']),
   }),
 
   testsOf('D', raft.protocol).sweep({
-    id: 'joint-change-without-one',
+    id: 'joint-change-while-one-is-down',
     title: 'the operator and some clients ask once, while a server that the joint change does not need is down',
     properties: withDeadline(raft.stormRules.D, raft.PROMOTION + 10 * TIMEOUT + raft.CHANGE),
     dimensions: {

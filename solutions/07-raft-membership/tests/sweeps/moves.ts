@@ -109,31 +109,35 @@ const pathOf = (first: Place, second: Place) => [first, second, ...plainPlaces.f
 export const moveSweeps: readonly Test[] = [
   testsOf('A', raft.protocol).sweep({
     id: 'move-undone',
-    title: 'a change of a follower’s place in the configuration is overwritten, and then its leader falls silent',
+    title: 'a change of a follower’s place in the configuration is overwritten, and then the new leader falls silent',
     properties: whileItLasts(raft.stormRules.shrinking),
     dimensions: {
-      's1 was a': plainPlaces,
+      'place of s1 before the change': plainPlaces,
       'commands after the change': [0, 2],
-      'the next leader sends': ['a command', 'a command and another change'],
+      'entries of the next leader': ['a command', 'a command and another change'],
     },
-    world: ({ 's1 was a': place, 'commands after the change': commands, 'the next leader sends': sent }) =>
-      amongPlayed(PEERS, FIRST, { checkQuorum: false }, () => rollBack(place, commands, sent !== 'a command')),
+    world: ({
+      'place of s1 before the change': place,
+      'commands after the change': commands,
+      'entries of the next leader': sent,
+    }) => amongPlayed(PEERS, FIRST, { checkQuorum: false }, () => rollBack(place, commands, sent !== 'a command')),
   }),
 
   testsOf('D', raft.protocol).sweep({
     id: 'moved-by-entries',
     title: 'entries of new terms tell a follower that its place in the configuration has changed',
     properties: whileItLasts(raft.stormRules.D),
-    dimensions: { first: places, second: places },
-    world: ({ first, second }) => amongPlayed(PEERS, FIRST, {}, () => play([first, second, voter], false)),
+    dimensions: { 'first place of s1': places, 'second place': places },
+    world: ({ 'first place of s1': first, 'second place': second }) =>
+      amongPlayed(PEERS, FIRST, {}, () => play([first, second, voter], false)),
   }),
 
   testsOf('E', raft.protocol).sweep({
     id: 'moved-by-snapshots',
     title: 'snapshots tell a follower that its place in the configuration has changed',
     properties: whileItLasts(raft.stormRules.E),
-    dimensions: { first: places, second: places },
-    world: ({ first, second }) =>
+    dimensions: { 'first place of s1': places, 'second place': places },
+    world: ({ 'first place of s1': first, 'second place': second }) =>
       amongPlayed(PEERS, FIRST, { compactAfter: raft.promises.compactAfter.to }, () =>
         play(pathOf(first, second), true),
       ),

@@ -1,4 +1,4 @@
-/** Pairs of requests to a healthy cluster, including pointless and invalid ones. */
+/** A healthy cluster is asked for a list of voters, which may be pointless or invalid, and then for a transfer. */
 import { type Test, testsOf } from '#course';
 import * as raft from '#lab/07-raft-membership';
 import { calmCluster, START } from './calm-cluster.ts';
@@ -19,8 +19,8 @@ export const requestSweeps: readonly Test[] = [
     id: 'any-voters',
     title: 'a leader is asked for any list of voters, and for a transfer while that is under way',
     properties: withAnswers(raft.stormRules.D),
-    dimensions: { request: voterLists.map(reconfigure), 'the transfer comes during hop': [2, 4] },
-    world({ request, 'the transfer comes during hop': hop }) {
+    dimensions: { request: voterLists.map(reconfigure), 'hop during which a transfer is requested': [2, 4] },
+    world({ request, 'hop during which a transfer is requested': hop }) {
       const handOver = transfer('s2');
       // No command comes between the two, so the successor is level as soon as it has the change.
       const requests = [

@@ -6,7 +6,4 @@ import * as raft from '#lab/07-raft-membership';
 export const whileItLasts = (rules: readonly AnyProperty[]) => rules.filter(({ kind }) => kind !== 'eventually');
 
 /** With the deadline for an answer, which holds however the followers behave. */
-export const withAnswers = (rules: readonly AnyProperty[], rule = raft.changesMade) => [
-  ...rules,
-  raft.openRequestsAnswered(rule),
-];
+export const withAnswers = (rules: readonly AnyProperty[]) => [...rules, raft.openRequestsAnswered(raft.changesMade)];

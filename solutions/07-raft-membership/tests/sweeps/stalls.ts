@@ -43,7 +43,7 @@ export const stallSweeps: readonly Test[] = [
         undoneBy(remove('s1'), addLearner('s1'), promote('s1')),
         undoneBy(transfer('s2'), transfer('s1')),
       ],
-      hop: [1, 2, 3, 4],
+      'stalled hop': [1, 2, 3, 4],
       meanwhile: [
         { name: 'the request is undone', lost: undefined },
         { name: 's1 is lost', lost: 's1' },
@@ -51,7 +51,7 @@ export const stallSweeps: readonly Test[] = [
       ],
     },
     skips: ({ request, meanwhile: { lost } }) => lost !== undefined && !canSpare(lost, request),
-    world({ request, hop, meanwhile: { lost } }) {
+    world({ request, 'stalled hop': hop, meanwhile: { lost } }) {
       const lasts = lost === undefined ? (request.undo.length + 0.5) * raft.INTERVAL : raft.MOMENT;
       const { filters, from, to } = stalled({ start: START, delay: raft.DELAY, hop, match: {}, for: lasts });
       const meanwhile = lost === undefined ? askingVoters(from, request.undo) : crashOf([lost])(from);

@@ -1,5 +1,5 @@
 /**
- * Every kind of message, from an older, the same and a newer term, in every standing of s1. A cluster passes through
+ * Requests and refusals from an older, the same and a newer term, in every standing of s1. A cluster passes through
  * some standings, such as that of a leader that is leaving, too quickly for a storm to hit them.
  *
  * Every machine was once a voter, and has led a term. The others can also change the configuration without s1. So any
@@ -13,13 +13,13 @@ import { whileItLasts } from './rules.ts';
 const PEERS = 'p1 p2 p3 p4 p5';
 const FIRST = raft.configuration(`s1 ${PEERS}`);
 
-/** The log of s1 at its first boot. The senders led its first three terms, and s1 the fourth. */
-const HISTORY = [1, 2, 3, 4, 5];
+/** The log of s1 at its first boot. s1 led the first term, the senders the next three, and then p2 and p1. */
+const HISTORY = [1, 2, 3, 4, 5, 6];
 
 const senders = [
-  { name: 'a voter', id: 'p3', led: 3 },
-  { name: 'a learner', id: 'p4', led: 2 },
-  { name: 'a non-member', id: 'p5', led: 1 },
+  { name: 'a voter', id: 'p3', led: 4 },
+  { name: 'a learner', id: 'p4', led: 3 },
+  { name: 'a non-member', id: 'p5', led: 2 },
 ];
 type Sender = (typeof senders)[number];
 
@@ -92,12 +92,12 @@ const snapshot: Kind = {
 // ── The play ────────────────────────────────────────────────────────────────────────────────────────────────────────
 
 interface Case {
-  readonly 's1 is': Standing;
+  readonly s1: Standing;
   readonly sender: Sender;
   /** Newer terms are this far ahead. That leaves a term in which the sender can have become a voter again. */
-  readonly 'terms ahead': number;
+  readonly 'jump to a newer term': number;
   /** The messages which show that the others have gone on without s1. After one of them it cannot win again. */
-  readonly 'last come': readonly Kind[];
+  readonly 'last messages': readonly Kind[];
 }
 
 class Peers {
@@ -161,7 +161,7 @@ class Peers {
 }
 
 function* play(it: Case, replies: readonly Kind[], requests: readonly Kind[]): Play {
-  const { 's1 is': standing, sender, 'terms ahead': ahead, 'last come': last } = it;
+  const { s1: standing, sender, 'jump to a newer term': ahead, 'last messages': last } = it;
   const peers = new Peers(standing);
   if (replies.includes(snapshotReply)) yield* peers.obtainsSnapshot(sender);
   yield* peers.changeConfiguration();
@@ -206,12 +206,12 @@ function sweepOf(
   const isOne = requests.length === 1;
   return {
     dimensions: {
-      's1 is': among,
+      s1: among,
       sender: senders,
-      'terms ahead': [2, 3, 50],
-      'last come': isOne ? [requests] : [requests, ...requests.map((kind) => [kind])],
+      'jump to a newer term': [2, 3, 50],
+      'last messages': isOne ? [requests] : [requests, ...requests.map((kind) => [kind])],
     },
-    skips: (it: Case) => !isOne && (it['s1 is'].role === 'leader') !== (it['last come'].length === 1),
+    skips: (it: Case) => !isOne && (it.s1.role === 'leader') !== (it['last messages'].length === 1),
     world: (it: Case) => amongPlayed(PEERS, FIRST, { log: HISTORY, ...setup }, () => play(it, replies, requests)),
   };
 }
@@ -219,14 +219,14 @@ function sweepOf(
 export const standingSweeps: readonly Test[] = [
   testsOf('C', raft.protocol).sweep({
     id: 'any-message',
-    title: 'a server receives every kind of message from old and new terms, wherever it is in its configuration',
+    title: 'a server receives requests and refusals from old and new terms, wherever it is in its configuration',
     properties: whileItLasts(raft.stormRules.C),
     ...sweepOf(standings, [voteReply, appendReply], [heartbeat, transferVote, timeoutNow]),
   }),
 
   testsOf('D', raft.protocol).sweep({
     id: 'any-message-while-joint',
-    title: 'a server in a joint configuration receives every kind of message from old and new terms',
+    title: 'a server in a joint configuration receives requests and refusals from old and new terms',
     properties: whileItLasts(raft.stormRules.D),
     ...sweepOf(jointStandings, [voteReply, appendReply], [heartbeat, transferVote, timeoutNow]),
   }),
