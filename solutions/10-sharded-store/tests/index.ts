@@ -1,4 +1,4 @@
-/** Lab 10's hidden tests: more storms and model checks, and situations that a storm is too short or too small for. */
+/** Lab 10's hidden tests: more storms and model checks, sweeps, and situations that a storm is too short or too small for. */
 import type { Test } from '#course';
 import { modelChecks } from './model-checks.ts';
 import { isolation } from './scenarios/isolation.ts';
@@ -8,6 +8,7 @@ import { outages } from './scenarios/outages.ts';
 import { silence } from './scenarios/silence.ts';
 import { sizes } from './scenarios/sizes.ts';
 import { storms } from './storms/index.ts';
+import { sweeps } from './sweeps/index.ts';
 
 export const hiddenTests: readonly Test[] = [
   ...moves,
@@ -19,4 +20,5 @@ export const hiddenTests: readonly Test[] = [
   ...sizes,
   ...modelChecks,
   ...storms,
+  ...sweeps,
 ];

@@ -5,7 +5,7 @@
 import { type Draw, type NodeId, numbered, times, unscored } from '#course';
 import * as store from '#lab/10-sharded-store';
 import { threeGroups } from '../scenarios/changes.ts';
-import { groups, HOP, otherGroup, shards, Timeline } from './timeline.ts';
+import { drawTimeline, groups, HOP, otherGroup, shards, type Timeline } from '../timeline.ts';
 
 const { append, get, remove } = store;
 
@@ -152,13 +152,13 @@ export const lastingFaults = store.testsFor('D', true).storm({
   properties: store.rulesFor('D', { hasMoves: true, crossesShards: true }, true).map(unscored),
   world(source) {
     const draw = source.sequence('episodes');
-    const timeline = new Timeline(source, threeGroups);
+    const timeline = drawTimeline(source, threeGroups);
     for (const [i, episode] of draw.shuffle(episodes).entries()) {
       episode(draw, timeline, `x${i + 1}`);
       recover(timeline);
     }
     // This one comes last, because the deadline for an answer counts from the end of all faults.
     longOutage(draw, timeline, 'x');
-    return timeline.world([...numbered('x', episodes.length), 'x', 'y']);
+    return timeline.stormWorld([...numbered('x', episodes.length), 'x', 'y']);
   },
 });

@@ -6,7 +6,7 @@
 import { type Draw, type NodeId, numbered, type PlannedWorld } from '#course';
 import * as store from '#lab/10-sharded-store';
 import type { Op } from '../../../../labs/10-sharded-store/messages.ts';
-import { groups, HOP, otherGroup, shards, Timeline } from './timeline.ts';
+import { drawTimeline, groups, HOP, otherGroup, shards, type Timeline } from '../timeline.ts';
 
 const { append, get, remove } = store;
 
@@ -54,13 +54,13 @@ class StalledStore {
   constructor(source: Draw) {
     this.draw = source.sequence('stalls');
     this.changes = this.draw.pick(changeLists);
-    this.timeline = new Timeline(source, { a: 'g1', b: this.draw.pick(['g1', 'g2', 'g2']), c: 'g3' });
+    this.timeline = drawTimeline(source, { a: 'g1', b: this.draw.pick(['g1', 'g2', 'g2']), c: 'g3' });
   }
 
   world(): PlannedWorld {
     const names = numbered('x', EPISODES);
     for (const name of names) this.episode(name);
-    return this.timeline.world([...names, 'y']);
+    return this.timeline.stormWorld([...names, 'y']);
   }
 
   private episode(name: string): void {
