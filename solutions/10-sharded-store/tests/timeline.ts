@@ -9,6 +9,7 @@ export const HOP = 1 / 20;
 
 export const shards = ['a', 'b', 'c'];
 export const groups = ['g1', 'g2', 'g3'];
+export const betweenGroups = { from: groups, to: groups };
 const clients = ['c1', 'c2', 'c3', 'c4', 'c5'];
 
 /** The client that uses every key after the faults. */
@@ -19,12 +20,12 @@ export const otherGroup = (draw: Draw, group: NodeId): NodeId => draw.pick(group
 /** Each shard has one, so that two moves of a shard never overlap. */
 const operatorOf = (shard: string): NodeId => `o${1 + 'abcd'.indexOf(shard)}`;
 
-export type Match = Pick<MessageFilter, 'from' | 'to' | 'where'>;
+type Match = Pick<MessageFilter, 'from' | 'to' | 'nth' | 'where'>;
 
 export class Timeline {
   /** How far the plan has got. */
   time = 0;
-  readonly options: StoreOptions;
+  private readonly options: StoreOptions;
   /** How long a message takes. */
   readonly hop: number;
   private readonly owners: { [shard: string]: NodeId };
@@ -87,7 +88,7 @@ export class Timeline {
   }
 
   /** Its times are in ms. */
-  add({ faults = [], filters = [] }: Partial<Disturbed<never>>): void {
+  private add({ faults = [], filters = [] }: Partial<Disturbed<never>>): void {
     this.faults.push(...faults);
     this.filters.push(...filters);
   }
@@ -159,6 +160,9 @@ export class Timeline {
     return { node: operatorOf(shard), thread: shard, request: store.move(++this.requests, shard, to) };
   }
 }
+
+/** The features that the storms with three groups have in common. */
+export const commonFeatures = ['moves', 'a long outage', 'the shortest period', 'the longest period'];
 
 /** For a storm, with three groups. */
 export const drawTimeline = (draw: Draw, owners: StoreOptions['owners']): Timeline =>

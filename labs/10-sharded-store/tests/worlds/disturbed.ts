@@ -7,7 +7,7 @@ import { crashOf, drawOldMessages, drawTwoDisturbances, times, within } from '#c
 import type { Op, StoreOptions } from '../../messages.ts';
 import { type Part, testsFor } from '../protocol.ts';
 import { SETTLING } from '../rules/progress.ts';
-import { promises } from './domain.ts';
+import { featuresExcept, promises } from './domain.ts';
 import { storeNodes, storeOptions } from './nodes.ts';
 import { append, get, move, remove, transaction } from './requests.ts';
 import { endingOf, type Mixture, rulesFor, type StoreStorm } from './storms.ts';
@@ -27,6 +27,7 @@ export function disturbedStorm(part: Part, { id, title, seeds, ...mixture }: Sto
     id,
     title,
     seeds,
+    features: featuresExcept({ moves: !mixture.hasMoves, 'a long outage': true, 'the most shards': true }),
     properties: rulesFor(part, mixture, takesSnapshots),
     world: (draw) => new DisturbedStore(draw, mixture).world(takesSnapshots),
   });

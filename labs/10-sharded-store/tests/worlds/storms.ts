@@ -22,7 +22,7 @@ import { safetyIn } from '../rules/durability.ts';
 import { shardsPlaced } from '../rules/moves.ts';
 import { answered, SETTLING, succeedsAlone } from '../rules/progress.ts';
 import { type Demands, goalOf } from '../rules/safety.ts';
-import { promises } from './domain.ts';
+import { featuresExcept, promises } from './domain.ts';
 import { membersOf, raftNodes, storeNodes, storeOptions } from './nodes.ts';
 import { append, get, move, remove, transaction } from './requests.ts';
 import { inPhases, type Phase, type Planned, type Progress } from './workload.ts';
@@ -74,6 +74,7 @@ export function storeStorm(part: Part, { id, title, seeds, ...mixture }: StoreSt
     id,
     title,
     seeds,
+    features: part === 'E' ? [] : featuresExcept({ moves: !mixture.hasMoves, 'a long outage': !mixture.crossesShards }),
     properties: rulesFor(part, mixture, hasFailovers),
     world: (draw) => worldOf(settingOf(draw, mixture), part === 'E'),
   });

@@ -1,9 +1,9 @@
 /** A storm for `shards-independent`. Its fault never stops, so it cannot use the workload of the other storms. */
-import type { Draw, NodeId, PlannedWorld, Ref, WorkloadReaction, WorkloadRequest } from '#course';
-import { conditions, Overdue, times, typed, unscored, within } from '#course';
+import type { Draw, MessageFilter, PlannedWorld, Ref, WorkloadReaction, WorkloadRequest } from '#course';
+import { Overdue, times, typed, unscored, within } from '#course';
 import * as store from '#lab/10-sharded-store';
-import type { ClientRequest, Op, StoreOptions } from '../../../../labs/10-sharded-store/messages.ts';
-import { groups, HOP } from '../timeline.ts';
+import type { ClientRequest, Op } from '../../../../labs/10-sharded-store/messages.ts';
+import { commonFeatures, groups, HOP } from '../timeline.ts';
 
 const { append, attemptAt, attemptIn, transaction } = store;
 const { endsWhen, property, workload } = typed<store.StoreTypes>();
@@ -80,45 +80,8 @@ function workloadOf(warmUp: readonly Request[], stuck: readonly Request[], judge
   });
 }
 
-/** All times are in periods. */
-export interface Bystanding {
-  readonly options: StoreOptions;
-  /** These run first, one at a time. They must leave shards c and d with other groups than `CUT_OFF`. */
-  readonly warmUp: readonly Omit<Request, 'after'>[];
-  /** What the bystander commits after the warm-up, and again during the fault. */
-  readonly ops: readonly Op[];
-  /** Requests for shards a and b, which begin this long after the idle time. */
-  readonly stuck: readonly { readonly node: NodeId; readonly request: ClientRequest; readonly delay: number }[];
-  /** The fault begins during this hop of a request without a delay. */
-  readonly hop: number;
-}
-
-export function bystanderWorld({ options, warmUp, ops, stuck, hop }: Bystanding): PlannedWorld {
-  const { period } = options;
-  const before = [
-    ...warmUp.map((it) => ({ ...it, after: period / 2 })),
-    // A move may be answered before the shard has left, and the bystander must get to see the last owners.
-    { node: BYSTANDER, request: transaction(WARM_UP_COMMITS + 1, ops), after: store.SETTLING * period },
-  ];
-  const others = stuck.map(({ delay, ...it }) => ({ ...it, after: (store.SETTLING + delay) * period, optional: true }));
-  const judged = { node: BYSTANDER, request: transaction(JUDGED, ops), after: (JUDGED_AT - IDLE_FROM) * period };
-  const callers = new Set([...before, ...others].map(({ node }) => node));
-  const { filters } = conditions.silent(CUT_OFF).during((BUSY_FROM + (hop - 0.5) * HOP) * period, Infinity);
-  return {
-    plan: {
-      nodes: store.storeNodes(options, [...callers].sort(), false),
-      network: { delay: HOP * period, ...(filters && { filters }) },
-      until: END * period,
-      endsWhen: endsWhen<Progress>({ holds: (_, { isOver }) => isOver, for: period }),
-    },
-    workload: workloadOf(before, others, judged, period),
-  };
-}
-
-export const bystanderRules = [store.strictlySerializable, bystanderCommits].map(unscored);
-
-/** Shards c and d move to their last owners, and clients use all shards. */
-function warmUpOf(draw: Draw): Bystanding['warmUp'] {
+/** Shards c and d move to their last owners, clients use all shards, and then the bystander commits its `ops`. */
+function warmUpOf(draw: Draw, ops: readonly Op[], period: number): Request[] {
   const commits = times(WARM_UP_COMMITS, (i) => {
     const used = draw.shuffle(['a', 'b', 'c', 'd']).slice(0, draw.integer(2, 3));
     const appends = used.map((shard) => append(`${shard}/${draw.pick(['x', 'y'])}`));
@@ -128,32 +91,49 @@ function warmUpOf(draw: Draw): Bystanding['warmUp'] {
     { node: 'o1', request: store.move(1, 'c', 'g1') },
     { node: 'o1', request: store.move(2, 'd', draw.pick(['g1', 'g3'])) },
     ...commits,
-  ];
+    // A move may be answered before the shard has left, and the bystander must get to see the last owners.
+    { node: BYSTANDER, request: transaction(WARM_UP_COMMITS + 1, ops), after: store.SETTLING * period },
+  ].map((it) => ({ after: period / 2, ...it }));
 }
 
 function worldOf(source: Draw): PlannedWorld {
   const draw = source.sequence('bystanders');
   const period = within(source, store.promises.period, 'period');
   const owners = { a: 'g1', b: CUT_OFF, c: draw.pick(groups), d: draw.pick(groups) };
-  const ops = draw.pick([['c/x'], ['c/x', 'd/x'], ['d/x', 'c/x']]).map((key) => append(key));
+  const ownOps = draw.pick([['c/x'], ['c/x', 'd/x'], ['d/x', 'c/x']]).map((key) => append(key));
+  const judged = { node: BYSTANDER, request: transaction(JUDGED, ownOps), after: (JUDGED_AT - IDLE_FROM) * period };
   const commit = (number: number, name: string) => {
-    const appends = draw.shuffle(['a', 'b']).map((shard) => append(`${shard}/${name}`));
-    return transaction(number, appends);
+    const ops = draw.shuffle(['a', 'b']).map((shard) => append(`${shard}/${name}`));
+    return transaction(number, ops);
   };
   const stuck = [
     { node: 'c2', request: commit(JUDGED - 2, 'x'), delay: 0 },
     { node: 'c3', request: commit(JUDGED - 1, draw.pick(['x', 'y'])), delay: draw.between(0, 0.5) },
     { node: 'o1', request: store.move(3, 'a', draw.pick(['g2', 'g3'])), delay: draw.between(0, 3) },
     { node: 'o2', request: store.move(4, 'b', draw.pick(['g1', 'g3'])), delay: draw.pick([0, 1, 3]) },
+  ].map(({ node, request, delay }) => ({ node, request, after: (store.SETTLING + delay) * period, optional: true }));
+  const window = [(BUSY_FROM + (draw.integer(1, 5) - 0.5) * HOP) * period, Infinity] as const;
+  const filters: MessageFilter[] = [
+    { from: CUT_OFF, window, then: { kind: 'drop' } },
+    { to: CUT_OFF, window, then: { kind: 'drop' } },
   ];
   const options = store.storeOptions(owners, groups.length, period);
-  return bystanderWorld({ options, ops, stuck, hop: draw.integer(1, 5), warmUp: warmUpOf(draw) });
+  return {
+    plan: {
+      nodes: store.storeNodes(options, [BYSTANDER, ...stuck.map(({ node }) => node)], false),
+      network: { delay: HOP * period, filters },
+      until: END * period,
+      endsWhen: endsWhen<Progress>({ holds: (_, { isOver }) => isOver, for: period }),
+    },
+    workload: workloadOf(warmUpOf(draw, ownOps, period), stuck, judged, period),
+  };
 }
 
 export const bystanders = store.parts.D.storm({
   id: 'bystanders',
   title: 'g2 is cut off during commits and moves, while a client uses other shards',
   seeds: 16,
-  properties: bystanderRules,
+  features: [...commonFeatures, 'the most shards'],
+  properties: [store.strictlySerializable, bystanderCommits].map(unscored),
   world: worldOf,
 });

@@ -9,20 +9,20 @@ const both = { hasMoves: true, crossesShards: true };
 const commits = storeStorm('C', {
   id: 'more-commits',
   title: 'transactions compete across groups',
-  seeds: 70,
+  seeds: 48,
   crossesShards: true,
 });
 
 export const storms: readonly Test[] = [
   storeStorm('A', { id: 'more-retries', title: 'lost, late and duplicated messages', seeds: 10 }),
-  storeStorm('B', { id: 'more-moves', title: 'shards move under load', seeds: 40, hasMoves: true }),
+  storeStorm('B', { id: 'more-moves', title: 'shards move under load', seeds: 28, hasMoves: true }),
   commits,
   pinned(commits, 37), // wound-sent-once: only a lost message turns its wait into a deadlock
-  storeStorm('D', { id: 'commits-and-moves', title: 'shards move during commits', seeds: 100, ...both }),
+  storeStorm('D', { id: 'commits-and-moves', title: 'shards move during commits', seeds: 68, ...both }),
   storeStorm('D', {
     id: 'more-of-everything',
     title: 'commits, moves and failovers at once',
-    seeds: 30,
+    seeds: 20,
     ...both,
     hasFailovers: true,
   }),

@@ -5,11 +5,9 @@
 import { type Draw, type NodeId, numbered, times, unscored } from '#course';
 import * as store from '#lab/10-sharded-store';
 import { threeGroups } from '../scenarios/changes.ts';
-import { drawTimeline, groups, HOP, otherGroup, shards, type Timeline } from '../timeline.ts';
+import { betweenGroups, commonFeatures, drawTimeline, HOP, otherGroup, shards, type Timeline } from '../timeline.ts';
 
 const { append, get, remove } = store;
-
-const betweenGroups = { from: groups, to: groups };
 
 /** Plans one situation. It has the keys with this name to itself, and shares those named y. */
 type Episode = (draw: Draw, timeline: Timeline, name: string) => void;
@@ -149,6 +147,7 @@ export const lastingFaults = store.testsFor('D', true).storm({
   id: 'lasting-faults',
   title: 'commits and moves are stalled one after another, and then groups lose contact for a long time',
   seeds: 40,
+  features: [...commonFeatures, 'slow messages', 'repeated messages'],
   properties: store.rulesFor('D', { hasMoves: true, crossesShards: true }, true).map(unscored),
   world(source) {
     const draw = source.sequence('episodes');

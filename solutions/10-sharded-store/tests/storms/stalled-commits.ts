@@ -6,7 +6,7 @@
 import { type Draw, type NodeId, numbered, type PlannedWorld } from '#course';
 import * as store from '#lab/10-sharded-store';
 import type { Op } from '../../../../labs/10-sharded-store/messages.ts';
-import { drawTimeline, groups, HOP, otherGroup, shards, type Timeline } from '../timeline.ts';
+import { commonFeatures, drawTimeline, groups, HOP, otherGroup, shards, type Timeline } from '../timeline.ts';
 
 const { append, get, remove } = store;
 
@@ -40,6 +40,7 @@ export const stalledCommits = store.testsFor('D', true).storm({
   id: 'stalled-commits',
   title: 'commits are stalled, while shards may move and groups may fail over',
   seeds: 40,
+  features: [...commonFeatures, 'slow messages'],
   properties: store.rulesFor('D', { hasMoves: true, crossesShards: true }, true),
   world: (draw) => new StalledStore(draw).world(),
 });

@@ -1,82 +1,108 @@
-/** One condition begins during a transaction or a move, and lasts. All times are in periods. */
-import { type Condition, conditions } from '#course';
+/** One condition begins during a commit or a move, and lasts. All times are in periods. */
+import { conditions } from '#course';
 import * as store from '#lab/10-sharded-store';
-import type { Timeline } from '../timeline.ts';
-import { commit, failover, moves, perform, rivals, runs, type Step, smallStore, sweepsOf } from './steps.ts';
+import { betweenGroups } from '../timeline.ts';
+import {
+  B,
+  C,
+  commit,
+  D,
+  FAST,
+  failover,
+  moves,
+  perform,
+  rivals,
+  runs,
+  SLOW,
+  smallStore,
+  startOfHop,
+} from './steps.ts';
 
-const { append, PERIOD } = store;
+const { append, DEADLINE, PERIOD } = store;
 
-const [B, C, D] = [sweepsOf('B'), sweepsOf('C'), sweepsOf('D')];
+/** A few retries, enough for a client to give up, and longer than any deadline. */
+const [SHORT, LONG, VERY_LONG] = [3, 25, DEADLINE + 20];
 
-const oneWayCuts = [conditions.cut({ from: 'g1', to: 'g2' }), conditions.cut({ from: 'g2', to: 'g1' })];
+const slowOwner = conditions.slow('g2', 1.5 * PERIOD);
 
-const conditionsFor = (client: string) => [
-  ...oneWayCuts,
-  conditions.silent(client),
-  conditions.slow('g2', 1.5 * PERIOD),
-  conditions.paused('g1'),
-];
-
-/** A few retries, more than a client has to wait before it gives up, and far more than any deadline. */
-const [SHORT, LONG, VERY_LONG] = [3, 25, 3 * store.DEADLINE];
-
-interface Lasting {
-  readonly condition: Condition;
-  readonly 'from hop': number;
-  readonly periods: number;
-}
-
-/** Such a case takes as long as twenty others, so only the conditions that leave one group waiting get it. */
-const isTooCostly = ({ condition, periods }: Lasting) => periods === VERY_LONG && !oneWayCuts.includes(condition);
-
-function lastingDuring(operation: Step, it: Lasting, atItsEnd: readonly Step[]): Timeline {
-  const timeline = smallStore();
-  operation.plan(timeline);
-  const from = timeline.time + (it['from hop'] - 1.5) * timeline.hop;
-  timeline.time += it.periods;
-  perform(timeline, ...atItsEnd);
-  timeline.impose(it.condition, from);
-  return timeline;
-}
-
-/** If c1 gives up, its next transaction meets what is left of this one. */
-const twoCommits: Step = {
-  name: commit.name,
-  plan(timeline) {
-    commit.plan(timeline);
-    timeline.startNext('c1', [append('a/w')]);
-  },
-};
-
-const inMove = B.tests.sweep({
+const outageInMove = B.tests.sweep({
   id: 'each-outage-in-move',
   title: 'a node or a link is slow or silent from one hop of a move of shard a to g2',
   properties: B.properties,
-  dimensions: { condition: conditionsFor('o1'), 'from hop': [2, 3, 4], periods: [SHORT, LONG, VERY_LONG] },
-  skips: isTooCostly,
-  world: (it) => B.finish(lastingDuring(moves('a', 'g2'), it, [runs('c1', append('a/x')), moves('a', 'g1')])),
+  dimensions: {
+    condition: [conditions.cut({ from: 'g1', to: 'g2' }), conditions.cut({ from: 'g2', to: 'g1' }), slowOwner],
+    'from hop': [2, 3],
+    periods: [SHORT, LONG, 3 * DEADLINE],
+  },
+  // The messages of a slow link all arrive, which makes a long case too costly.
+  skips: ({ condition, periods }) => periods > LONG && condition === slowOwner,
+  world(it) {
+    const timeline = smallStore(SLOW);
+    const from = startOfHop(it['from hop'], timeline);
+    perform(timeline, moves('a', 'g2'));
+    timeline.time += it.periods;
+    perform(timeline, runs('c1', append('a/x')), moves('a', 'g1'));
+    timeline.impose(it.condition, from);
+    return B.finish(timeline);
+  },
 });
 
-const inCommit = C.tests.sweep({
-  id: 'each-outage-in-commit',
-  title: 'a node or a link is slow or silent from one hop of a commit',
+/** After `unknown`, a client has two transactions under way. One that never gives up gets no second one here. */
+const abandonedCommits = C.tests.sweep({
+  id: 'each-abandoned-commit',
+  title: 'the groups lose contact until a client may have given up, and the replies to its next transaction are lost',
   properties: C.properties,
-  dimensions: { condition: conditionsFor('c1'), 'from hop': [2, 3, 4, 5], periods: [SHORT, LONG, VERY_LONG] },
-  skips: isTooCostly,
-  world: (it) => C.finish(lastingDuring(twoCommits, it, [rivals])),
+  dimensions: {
+    periods: [LONG, DEADLINE],
+    next: ['a/x', 'a/w', 'b/x', 'b/w'].map((key) => runs('c1', append(key))),
+    // A design may take one round trip to read before it commits.
+    'replies lost from hop': [2, 4],
+  },
+  world(it) {
+    const timeline = smallStore(SLOW);
+    const start = timeline.time;
+    perform(timeline, runs('c1', append('a/x'), append('b/x')));
+    timeline.time += it.periods;
+    const repliesLost = startOfHop(it['replies lost from hop'], timeline);
+    perform(timeline, it.next);
+    timeline.cut(betweenGroups, 'lost', start);
+    timeline.time += SHORT;
+    timeline.cut({ to: 'c1' }, 'lost', repliesLost);
+    return C.finish(timeline);
+  },
 });
 
 const changeInOutage = D.tests.sweep({
   id: 'each-change-in-outage',
-  title: 'a link is cut from one hop of a commit, and much later a shard moves or the groups fail over',
+  title: 'the groups lose contact during a commit, a shard moves or they fail over, and the outage goes on',
   properties: D.properties,
-  dimensions: {
-    condition: oneWayCuts,
-    'from hop': [2, 4],
-    periods: [LONG, store.DEADLINE + 20],
-    change: [moves('a', 'g3'), moves('b', 'g3'), failover],
+  dimensions: { 'from hop': [3, 4, 5], change: [moves('b', 'g3'), failover] },
+  world(it) {
+    const timeline = smallStore(SLOW);
+    const from = startOfHop(it['from hop'], timeline);
+    perform(timeline, commit, it.change);
+    timeline.time += VERY_LONG;
+    perform(timeline, rivals);
+    timeline.cut(betweenGroups, 'lost', from);
+    return D.finish(timeline);
   },
-  world: (it) => D.finish(lastingDuring(twoCommits, it, [it.change, rivals])),
 });
 
-export const lastingConditions = [inMove, inCommit, changeInOutage];
+/** A design that lets a shard leave only when it has no locks may have several waiting for one decision. */
+const waitingMoves = D.tests.sweep({
+  id: 'each-waiting-move',
+  title: 'the groups lose contact during a commit, and several of its shards are asked to move to g3 at once',
+  properties: D.properties,
+  dimensions: { 'shards of the commit': ['abc', 'bca'], 'from hop': [2, 3, 4, 5], 'shards that move': ['bc', 'abc'] },
+  world(it) {
+    const timeline = smallStore(FAST, { a: 'g1', b: 'g2', c: 'g2' });
+    const from = startOfHop(it['from hop'], timeline);
+    perform(timeline, runs('c1', ...[...it['shards of the commit']].map((shard) => append(`${shard}/x`))));
+    for (const shard of it['shards that move']) timeline.startMove(shard, 'g3');
+    timeline.time += 0.5;
+    timeline.cut(betweenGroups, 'late', from);
+    return D.finish(timeline);
+  },
+});
+
+export const lastingConditions = [outageInMove, abandonedCommits, changeInOutage, waitingMoves];

@@ -1,143 +1,186 @@
 /**
- * One hop of a transaction or a move stalls, and other things happen meanwhile. Students design their own messages, so
- * a stall names only links and a time.
+ * Messages of a commit or a move stall, and other things happen meanwhile. Students design their own messages, so a
+ * stall names only links, times and requests. All times are in periods.
  */
-import { type NodeId, sequencesOf, times } from '#course';
+import { type NodeId, times } from '#course';
 import * as store from '#lab/10-sharded-store';
-import { groups, type Match, type Timeline } from '../timeline.ts';
+import { threeGroups } from '../scenarios/changes.ts';
+import { betweenGroups, groups, HOP, type Timeline } from '../timeline.ts';
 import {
-  clientDies,
   commit,
+  D,
+  FAST,
   failover,
   leavesAndReturns,
   moves,
+  nothing,
   perform,
   rivals,
   runs,
   type Step,
   smallStore,
-  steadyLoad,
-  sweepsOf,
-  timePasses,
+  startOfHop,
 } from './steps.ts';
 
-const { append, get, remove } = store;
+const { append, get, mentionsAny, remove } = store;
 
-interface Stall {
-  readonly name: string;
-  /** Adds the stall of an operation that began at `start`. It ends now. */
-  readonly plan: (timeline: Timeline, start: number) => void;
-}
+type Fate = 'are late' | 'arrive again';
 
-function stallsAt(hop: number, links: string, match: Match): Stall[] {
-  const sent = (timeline: Timeline, start: number) =>
-    [start + (hop - 1.5) * timeline.hop, start + (hop - 0.5) * timeline.hop] as const;
-  const messages = `the messages ${links} in hop ${hop}`;
-  return [
-    { name: `${messages} are late`, plan: (timeline, start) => timeline.hold(...sent(timeline, start), match) },
-    { name: `${messages} arrive again`, plan: (timeline, start) => timeline.replay(...sent(timeline, start), match) },
-  ];
-}
-
-const repliesLost = (client: NodeId): Stall => ({
-  name: `the messages to ${client} are lost`,
-  plan: (timeline, start) => timeline.cut({ to: client }, 'lost', start),
-});
-
-const toGroups = (hops: number): Stall[] => [
-  ...times(hops, (i) => stallsAt(i + 1, 'to groups', { to: groups })).flat(),
-  repliesLost('c1'),
-];
-
-function stalledDuring(operation: Step, stall: Stall, meanwhile: readonly Step[]): Timeline {
-  const timeline = smallStore();
-  const start = timeline.time;
+/** The messages that reach a group in this hop of the operation are affected until the other steps are over. */
+function stalledDuring(operation: Step, hop: number, fate: Fate, meanwhile: readonly Step[]): Timeline {
+  const timeline = smallStore(FAST);
+  const sent = [startOfHop(hop, timeline), startOfHop(hop + 1, timeline)] as const;
   perform(timeline, operation, ...meanwhile);
-  stall.plan(timeline, start);
+  if (fate === 'are late') timeline.hold(...sent, { to: groups });
+  else timeline.replay(...sent, { to: groups });
   return timeline;
 }
 
-/** Up to two different steps, in either order. */
-const upToTwoOf = (steps: readonly Step[]) =>
-  sequencesOf(steps, 0, 2).filter(([first, next]) => !next || first !== next);
-
-/** Longer than any deadline, so a group that forgets things after a while has done so. */
-const longWait = timePasses(store.DEADLINE + 20);
-
-const [A, B, C, D] = [sweepsOf('A'), sweepsOf('B'), sweepsOf('C'), sweepsOf('D')];
-
-const stalledRequests = A.tests.sweep({
-  id: 'each-stalled-request',
-  title: 'a transaction on one shard stalls, and other things happen meanwhile',
-  properties: A.properties,
-  dimensions: {
-    request: [get, append, remove].map((kind) => runs('c1', kind('a/x'))),
-    stall: toGroups(1),
-    meanwhile: [
-      ...upToTwoOf([runs('c2', append('a/x')), runs('c1', append('a/y')), failover, longWait]),
-      [steadyLoad('c1', 'a')],
-    ],
+/** A group often keeps a shard that is on its way apart from the others, and restores it with other code. */
+const failoverInTransit = (shard: string): Step => ({
+  name: `shard ${shard} is asked to move to g3 and back, and all groups fail over before it gets there`,
+  plan(timeline) {
+    const [owner, start] = [timeline.ownerOf(shard), timeline.time];
+    perform(timeline, moves(shard, 'g3'), failover);
+    timeline.cut({ to: 'g3' }, 'lost', start);
+    timeline.time += 2;
+    timeline.startMove(shard, owner);
   },
-  world: ({ request, stall, meanwhile }) => A.finish(stalledDuring(request, stall, meanwhile)),
 });
 
-// ── Commits ─────────────────────────────────────────────────────────────────────────────────────────────────────────
-
-const withoutChanges = [clientDies, runs('c1', append('a/w'), append('b/w')), longWait];
-const changes = [moves('a', 'g3'), moves('b', 'g1'), leavesAndReturns('a'), leavesAndReturns('b'), failover];
-
-/** A client that has died gets no more requests. */
-const asksTheDead = ([first, next]: readonly Step[]) => first === clientDies && next === withoutChanges[1];
-
-const stalledCommits = C.tests.sweep({
-  id: 'each-stalled-commit',
-  title: 'one hop of a commit stalls, and other clients use its keys',
-  properties: C.properties,
-  dimensions: { stall: toGroups(5), meanwhile: [...upToTwoOf(withoutChanges), [steadyLoad('c1', 'a', 'b')]] },
-  skips: ({ meanwhile }) => asksTheDead(meanwhile),
-  world: ({ stall, meanwhile }) => C.finish(stalledDuring(commit, stall, [...meanwhile, rivals])),
-});
-
-const changesInCommits = D.tests.sweep({
-  id: 'each-change-in-commit',
-  title: 'one hop of a commit stalls, shards move or groups fail over, and other clients use its keys',
+const stalledHops = D.tests.sweep({
+  id: 'each-stalled-hop',
+  title: 'one hop of a commit stalls, a shard moves or the groups fail over, and other clients write its keys',
   properties: D.properties,
-  dimensions: { stall: toGroups(5), meanwhile: upToTwoOf([...changes, clientDies]) },
-  skips: ({ meanwhile }) => !meanwhile.some((step) => changes.includes(step)),
-  world: ({ stall, meanwhile }) => D.finish(stalledDuring(commit, stall, [...meanwhile, rivals])),
+  dimensions: {
+    hop: [1, 2, 3, 4],
+    'its messages': ['are late', 'arrive again'],
+    meanwhile: [failover, moves('a', 'g2'), leavesAndReturns('b'), failoverInTransit('a'), failoverInTransit('b')],
+  },
+  world: (it) => D.finish(stalledDuring(commit, it.hop, it['its messages'], [it.meanwhile, rivals])),
 });
 
-// ── Moves ───────────────────────────────────────────────────────────────────────────────────────────────────────────
+/** A design that validates what it has read must notice this, even if the key's version has started again. */
+const replacedKeys = D.tests.sweep({
+  id: 'each-replaced-key',
+  title: 'one hop of a commit is late, while another client deletes one of its keys and creates it again',
+  properties: D.properties,
+  dimensions: { hop: [2, 3], shard: ['a', 'b'], 'in between': ['a failover', 'a move there and back'] },
+  world({ hop, shard, 'in between': between }) {
+    const key = `${shard}/z`;
+    const change = between === 'a failover' ? failover : leavesAndReturns(shard);
+    const meanwhile = [runs('c2', remove(key)), change, runs('c2', append(key))];
+    return D.finish(stalledDuring(runs('c1', append('a/z'), append('b/z')), hop, 'are late', meanwhile));
+  },
+});
 
-const moveStalls = [
-  ...[1, 3].flatMap((hop) => stallsAt(hop, 'from o1', { from: 'o1' })),
-  ...[2, 3, 4].flatMap((hop) => stallsAt(hop, 'between groups', { from: groups, to: groups })),
-  repliesLost('o1'),
-];
+/** With three groups, a commit is still open when the old and repeated messages of one that has answered arrive. */
+const stragglers = D.tests.sweep({
+  id: 'each-straggler',
+  title: "c1's commit meets a lock and stops reaching one of three groups, and then its old messages arrive",
+  properties: D.properties,
+  dimensions: {
+    'c2 is busy': [
+      { name: 'writing b/x, briefly', op: append('b/x'), periods: 0.5 },
+      { name: 'writing c/x, briefly', op: append('c/x'), periods: 0.5 },
+      { name: 'reading b/x, throughout', op: get('b/x'), periods: 4 },
+    ],
+    unreachable: [
+      { name: 'g3 from hop 2', group: 'g3', hop: 2, retries: 0 },
+      { name: 'g3 from hop 4', group: 'g3', hop: 4, retries: 0 },
+      { name: 'g2 from hop 4', group: 'g2', hop: 4, retries: 0 },
+      { name: 'g2 from hop 4 of the first retry', group: 'g2', hop: 4, retries: 1 },
+    ],
+    'next, c1 writes': [
+      ['a/y', 'b/y'],
+      ['b/y', 'c/y'],
+    ],
+    'then first': [nothing, failover, moves('a', 'g1'), leavesAndReturns('b')],
+  },
+  world({ 'c2 is busy': busy, unreachable, 'next, c1 writes': next, 'then first': change }) {
+    const timeline = smallStore(FAST, threeGroups);
+    const first = timeline.time;
+    const holder = timeline.start('c2', [busy.op, append('a/w')]);
+    timeline.cut({ ...betweenGroups, where: mentionsAny([holder]) }, 'late', first, first + busy.periods);
+    perform(timeline, runs('c1', get('a/x')));
 
-const duringMove = [moves('a', 'g1'), moves('a', 'g2'), moves('a', 'g3'), moves('b', 'g1'), longWait];
+    const start = timeline.time;
+    const cutFrom = startOfHop(unreachable.hop, timeline) + unreachable.retries;
+    const where = mentionsAny([timeline.start('c1', [get('a/x'), append('a/v'), get('b/x'), append('c/x')])]);
+    timeline.startNext(
+      'c1',
+      next.map((key) => append(key)),
+    );
+    timeline.time += 1.5;
+    perform(timeline, change);
+    timeline.cut({ to: unreachable.group, where }, 'lost', cutFrom, timeline.time + 1.5);
+    timeline.hold(start, start + 0.5, { from: 'g2', to: 'g1', where });
+    timeline.replay(first - FAST, timeline.time);
+    return D.finish(timeline);
+  },
+});
 
-/** A write follows each step, so that an old copy of the shard differs from the current one. */
-function stalledMove(stall: Stall, meanwhile: readonly Step[]): Timeline {
-  const steps = meanwhile.flatMap((step) => [step, runs('c1', append('a/x'))]);
-  return stalledDuring(moves('a', 'g2'), stall, steps);
+/** The owners of shards b and c each try a commit with shard a, and so learn where it is. */
+function lookForShard(timeline: Timeline): void {
+  timeline.start('c1', [append('b/x'), append('a/x')]);
+  timeline.start('c2', [append('c/y'), append('a/y')]);
+  timeline.time += 1.2;
 }
 
-const stalledMoves = B.tests.sweep({
-  id: 'each-stalled-move',
-  title: 'one hop of a move of shard a to g2 stalls, and more moves are requested',
-  properties: B.properties,
-  dimensions: { stall: moveStalls, meanwhile: upToTwoOf(duringMove) },
-  world: ({ stall, meanwhile }) => B.finish(stalledMove(stall, meanwhile)),
-});
+const movesThrough = (timeline: Timeline, owners: readonly NodeId[]) =>
+  perform(timeline, ...owners.map((to) => moves('a', to)));
 
-const failoversInMoves = D.tests.sweep({
-  id: 'each-failover-in-move',
-  title: 'one hop of a move of shard a to g2 stalls, and the groups fail over',
+/** Shard a visits every group and returns. Its first transfer is lost, so the messages name many epochs and owners. */
+function goAround(timeline: Timeline): void {
+  const start = timeline.time;
+  movesThrough(timeline, ['g2']);
+  timeline.cut({ from: 'g1', to: 'g2' }, 'lost', start);
+  lookForShard(timeline);
+  movesThrough(timeline, ['g3']);
+  lookForShard(timeline);
+  movesThrough(timeline, ['g1']);
+}
+
+/** g1 must keep its old copy of the shard, and must never mistake it for the current one, wherever that goes next. */
+const unconfirmedMoves = D.tests.sweep({
+  id: 'each-unconfirmed-move',
+  title: 'shard a moves from g1 to g3 and on, while g1 hears nothing from g3, and then old messages arrive again',
   properties: D.properties,
-  dimensions: { stall: moveStalls, meanwhile: upToTwoOf([...duringMove, failover]) },
-  skips: ({ meanwhile }) => !meanwhile.includes(failover),
-  world: ({ stall, meanwhile }) => D.finish(stalledMove(stall, meanwhile)),
+  dimensions: {
+    'it moves on to': [[], ['g1'], ['g2', 'g1'], ['g2', 'g3']],
+    'the last move': ['gets through', 'is stuck'],
+    afterwards: [nothing, failover, moves('a', 'g2'), moves('a', 'g3')],
+    'its operator': ['o1', 'o4'],
+  },
+  // A move from g3 to g1 is stuck anyway.
+  skips: (it) => it['the last move'] === 'gets through' && it['it moves on to'][0] !== 'g2',
+  world(it) {
+    const timeline = smallStore(HOP, { a: 'g1', b: 'g1', c: 'g2' });
+    const start = timeline.time;
+    goAround(timeline);
+
+    const departure = timeline.time;
+    const journey = ['g3', ...it['it moves on to']];
+    movesThrough(timeline, journey.slice(0, -1));
+
+    const [from, to] = [timeline.ownerOf('a'), journey.at(-1) ?? ''];
+    const lastMove = timeline.time;
+    timeline.startMove('a', to, it['its operator']);
+    timeline.time += 0.2;
+    lookForShard(timeline);
+    // In opposite orders, so that most designs abort one.
+    timeline.start('c3', [append('a/w'), append('c/w')]);
+    perform(timeline, runs('c4', append('c/w'), append('a/w')));
+
+    const end = timeline.time + 3;
+    timeline.cut({ from: 'g3', to: 'g1' }, 'lost', departure, end);
+    if (it['the last move'] === 'is stuck') timeline.cut({ from, to }, 'lost', lastMove, end);
+    // A client may chase the shard back and forth while it is stuck, and each copy may start another chase.
+    timeline.replay(start - HOP, timeline.time, { to: groups, nth: times(8, (i) => i + 1) });
+    timeline.time += 1.2;
+    perform(timeline, it.afterwards);
+    return D.finish(timeline);
+  },
 });
 
-export const stalls = [stalledRequests, stalledMoves, stalledCommits, changesInCommits, failoversInMoves];
+export const stalls = [stalledHops, replacedKeys, stragglers, unconfirmedMoves];

@@ -1,21 +1,21 @@
 /** What the sweeps are made of: a small store, and things that happen in it one after another. Times are in periods. */
 import type { NodeId } from '#course';
 import * as store from '#lab/10-sharded-store';
-import type { Op } from '../../../../labs/10-sharded-store/messages.ts';
+import type { Op, StoreOptions } from '../../../../labs/10-sharded-store/messages.ts';
 import { Timeline } from '../timeline.ts';
 
 const { append, get } = store;
 
-/** Messages are so fast that several steps fit in before the first retry. */
-export const HOP = 1 / 60;
+/** With this delay, several steps fit in before the first retry. */
+export const FAST = 1 / 60;
+/** The delay for long faults. A client may chase a shard back and forth meanwhile, which must not become a flood. */
+export const SLOW = 1 / 10;
 
 /** Enough for most designs to finish a transaction or a move. */
 const HOPS_PER_STEP = 10;
 
 /** Nothing is requested for this long before the final transactions, which might repair what a group has forgotten. */
 const QUIET = 3;
-
-const LOAD = 20;
 
 export interface Step {
   readonly name: string;
@@ -30,41 +30,48 @@ export function perform(timeline: Timeline, ...steps: readonly Step[]): void {
   }
 }
 
-/** Shard a is at g1, shard b is at g2, and g3 has none. Each shard has a value that nobody reads until the end. */
-export function smallStore(): Timeline {
-  const timeline = new Timeline(store.storeOptions({ a: 'g1', b: 'g2' }, 3), HOP);
+/** Just before the messages of this hop are sent, in an operation that begins now. The first hop is 1. */
+export const startOfHop = (hop: number, timeline: Timeline): number => timeline.time + (hop - 1.5) * timeline.hop;
+
+/** Three groups. Shards a and b each have a value from the start, which a lost or older copy would lack. */
+export function smallStore(hop: number, owners: StoreOptions['owners'] = { a: 'g1', b: 'g2' }): Timeline {
+  const timeline = new Timeline(store.storeOptions(owners, 3), hop);
   timeline.start('c2', [append('a/z')]);
   timeline.startNext('c2', [append('b/z')]);
   timeline.time += QUIET;
   return timeline;
 }
 
-/** The sweeps of this part, with its rules. As in the storms, groups take snapshots wherever the part has any. */
-export function sweepsOf(part: Exclude<store.Part, 'E'>) {
-  const takesSnapshots = part !== 'C';
-  const tests = store.testsFor(part, takesSnapshots);
+/** The sweeps of this part, with its rules. Groups take snapshots wherever the specification lets them. */
+function sweepsOf(part: 'B' | 'C' | 'D') {
+  const hasMoves = part !== 'C';
   return {
-    tests,
-    properties: store.rulesFor(part, { hasMoves: part === 'B' || part === 'D' }, takesSnapshots),
+    tests: store.testsFor(part, hasMoves),
+    properties: store.rulesFor(part, { hasMoves }, hasMoves),
     finish(timeline: Timeline) {
       timeline.time += QUIET;
-      return timeline.sweepWorld(takesSnapshots);
+      return timeline.sweepWorld(hasMoves);
     },
   };
 }
 
-/** As in "get a/x + append b/x". */
-export const showOps = (ops: readonly Op[]): string => ops.map(({ type, key }) => `${type} ${key}`).join(' + ');
+export const [B, C, D] = [sweepsOf('B'), sweepsOf('C'), sweepsOf('D')];
 
 export const runs = (client: NodeId, ...ops: readonly Op[]): Step => ({
-  name: `${client} asks for ${showOps(ops)}`,
+  name: `${client} asks to ${ops.map(({ type, key }) => `${type} ${key}`).join(' and ')}`,
   plan: (timeline) => timeline.start(client, ops),
 });
 
-/** It reads one key of each shard and writes another, so that a rival can test each kind of lock on its own. */
-export const commit: Step = {
-  ...runs('c1', get('a/x'), append('a/y'), get('b/x'), append('b/y')),
-  name: 'c1 reads and writes in shards a and b',
+/** It reads one key of each shard and writes another, so that `rivals` can test each kind of lock on its own. */
+export const commit = runs('c1', get('a/x'), append('a/y'), get('b/x'), append('b/y'));
+
+export const rivals: Step = {
+  name: 'others write the keys of c1',
+  plan(timeline) {
+    timeline.start('c2', [append('a/x'), append('b/x')]);
+    timeline.start('c3', [append('b/y')]);
+    timeline.startNext('c3', [append('a/y')]);
+  },
 };
 
 export const moves = (shard: string, to: NodeId): Step => ({
@@ -83,33 +90,4 @@ export const leavesAndReturns = (shard: string): Step => ({
 
 export const failover: Step = { name: 'all groups fail over', plan: (timeline) => timeline.failOver() };
 
-export const clientDies: Step = { name: 'c1 dies', plan: (timeline) => timeline.kill('c1') };
-
-export const timePasses = (periods: number): Step => ({
-  name: `${periods} periods pass`,
-  plan(timeline) {
-    timeline.time += periods;
-  },
-});
-
-/** Enough transactions to overflow a short list of recent ones. */
-export const steadyLoad = (client: NodeId, ...shards: readonly string[]): Step => ({
-  name: `${client} runs ${LOAD} transactions`,
-  plan(timeline) {
-    const reads = shards.map((shard) => get(`${shard}/l`));
-    for (let count = 0; count < LOAD; count++) {
-      timeline.time += 1;
-      timeline.start(client, reads);
-    }
-  },
-});
-
-/** Each conflicts with `commit` in only one way, so that one lock cannot make up for the loss of another. */
-export const rivals: Step = {
-  name: 'others write the keys of c1',
-  plan(timeline) {
-    timeline.start('c2', [append('a/x'), append('b/x')]);
-    timeline.start('c3', [append('b/y')]);
-    timeline.startNext('c3', [append('a/y')]);
-  },
-};
+export const nothing: Step = { name: 'nothing', plan() {} };
