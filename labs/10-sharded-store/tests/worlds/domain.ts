@@ -8,11 +8,13 @@ function range(what: string, from: number, to: number, of: (options: StoreOption
   return { what, from, to, unit, seen };
 }
 
-export const promises = typed<StoreTypes>().domain({
+const ranges = {
   period: range('`period`', 100, 200, ({ period }) => period, 'ms'),
   groups: range('groups', 2, 4, ({ groups }) => groups.length),
   shards: range('shards', 2, 4, ({ owners }) => Object.keys(owners).length),
-});
+};
+
+export const promises = typed<StoreTypes>().domain(ranges);
 
 type Plan = WorldPlan<StoreTypes>;
 
@@ -25,8 +27,8 @@ const feature = (seen: (plan: Plan, options: StoreOptions) => boolean, ...exclud
   },
 });
 
-const atEnd = (name: keyof typeof promises, end: 'from' | 'to', ...excludes: string[]) =>
-  feature((plan) => promises[name].seen(plan).includes(promises[name][end]), ...excludes);
+const atEnd = (name: keyof typeof ranges, end: 'from' | 'to', ...excludes: string[]) =>
+  feature((plan) => ranges[name].seen(plan).includes(ranges[name][end]), ...excludes);
 
 const someFilter = (holds: (filter: MessageFilter, period: number) => boolean) =>
   feature(({ network: { filters = [] } }, { period }) => filters.some((filter) => holds(filter, period)));
