@@ -236,8 +236,28 @@ const roleAndTerm = {
   term: compared<{ term: number }, OnRaft>(({ term }, { status }) => [term, status.term]),
 };
 
-/** The host proposes a message of the store if it leads, and otherwise drops it, whatever it means. */
-const leads = whether<unknown, OnRaft>((_, { status }) => status.role === 'leader');
+/** For each type, a field that tells the solution's message from another design's of the same name. */
+const FIELDS = {
+  execute: 'seq',
+  prepare: 'coordinator',
+  vote: 'participant',
+  commit: 'coordinator',
+  abort: 'coordinator',
+  ack: 'participant',
+  move: 'epoch',
+  install: 'epoch',
+  installed: 'epoch',
+  route: 'epoch',
+};
+
+/** The host proposes a message of the store if it leads, and otherwise drops it. */
+const leads: Relation<{ readonly type: keyof typeof FIELDS }, OnRaft> = {
+  values: ['yes', 'no'],
+  of(message, { status }) {
+    if (!(FIELDS[message.type] in message)) return undefined;
+    return status.role === 'leader' ? 'yes' : 'no';
+  },
+};
 
 const memberCells = [
   member('requestVote', roleAndTerm),

@@ -41,18 +41,16 @@ interface Limits extends CaseOf<typeof ends> {
 }
 
 /**
- * c2 dies during a commit. The other clients hear nothing until the `changes` are over, and c1 for much longer. The links
- * of g2 are slow, and the other messages arrive twice.
+ * c2 dies during a commit. The other clients hear nothing until the `changes` are over, and c1 for much longer.
+ * The links of g2 are slow, and the other messages arrive twice.
  */
 function atLimits(it: Limits, changes?: (timeline: Timeline, shards: readonly string[]) => void): Timeline {
   const shards = [...'abcd'].slice(0, it.shards);
   const owners = Object.fromEntries(shards.map((shard, i) => [shard, `g${1 + (i % it.groups)}`]));
   const timeline = new Timeline(store.storeOptions(owners, it.groups, it.period), SLOW);
   const clients = numbered('c', it.clients);
-  timeline.start(
-    'c1',
-    times(it.ops, (i) => append(`${shards[i % shards.length]}/${i % 7}`)),
-  );
+  const ops = times(it.ops, (i) => append(`${shards[i % shards.length]}/${i % 7}`));
+  timeline.start('c1', ops);
   timeline.start('c2', [append('a/y'), append('b/y')]);
   for (const client of clients.slice(2)) timeline.start(client, [append('a/x')]);
   timeline.time += 2.5 * SLOW;

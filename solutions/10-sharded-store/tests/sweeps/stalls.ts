@@ -74,7 +74,7 @@ const replacedKeys = D.tests.sweep({
   },
 });
 
-/** With three groups, a commit is still open when the old and repeated messages of one that has answered arrive. */
+/** While one group keeps a commit open, the coordinator gets old and repeated messages from another. */
 const stragglers = D.tests.sweep({
   id: 'each-straggler',
   title: "c1's commit meets a lock and stops reaching one of three groups, and then its old messages arrive",
@@ -91,13 +91,13 @@ const stragglers = D.tests.sweep({
       { name: 'g2 from hop 4', group: 'g2', hop: 4, retries: 0 },
       { name: 'g2 from hop 4 of the first retry', group: 'g2', hop: 4, retries: 1 },
     ],
-    'next, c1 writes': [
+    'keys of its next one': [
       ['a/y', 'b/y'],
       ['b/y', 'c/y'],
     ],
-    'then first': [nothing, failover, moves('a', 'g1'), leavesAndReturns('b')],
+    'before that': [nothing, failover, moves('a', 'g1'), leavesAndReturns('b')],
   },
-  world({ 'c2 is busy': busy, unreachable, 'next, c1 writes': next, 'then first': change }) {
+  world({ 'c2 is busy': busy, unreachable, 'keys of its next one': next, 'before that': change }) {
     const timeline = smallStore(FAST, threeGroups);
     const first = timeline.time;
     const holder = timeline.start('c2', [busy.op, append('a/w')]);
@@ -107,10 +107,8 @@ const stragglers = D.tests.sweep({
     const start = timeline.time;
     const cutFrom = startOfHop(unreachable.hop, timeline) + unreachable.retries;
     const where = mentionsAny([timeline.start('c1', [get('a/x'), append('a/v'), get('b/x'), append('c/x')])]);
-    timeline.startNext(
-      'c1',
-      next.map((key) => append(key)),
-    );
+    const nextOps = next.map((key) => append(key));
+    timeline.startNext('c1', nextOps);
     timeline.time += 1.5;
     perform(timeline, change);
     timeline.cut({ to: unreachable.group, where }, 'lost', cutFrom, timeline.time + 1.5);
@@ -150,9 +148,9 @@ const unconfirmedMoves = D.tests.sweep({
     'it moves on to': [[], ['g1'], ['g2', 'g1'], ['g2', 'g3']],
     'the last move': ['gets through', 'is stuck'],
     afterwards: [nothing, failover, moves('a', 'g2'), moves('a', 'g3')],
-    'its operator': ['o1', 'o4'],
+    'the last operator': ['o1', 'o4'],
   },
-  // A move from g3 to g1 is stuck anyway.
+  // A move between g1 and g3 cannot finish anyway.
   skips: (it) => it['the last move'] === 'gets through' && it['it moves on to'][0] !== 'g2',
   world(it) {
     const timeline = smallStore(HOP, { a: 'g1', b: 'g1', c: 'g2' });
@@ -165,7 +163,7 @@ const unconfirmedMoves = D.tests.sweep({
 
     const [from, to] = [timeline.ownerOf('a'), journey.at(-1) ?? ''];
     const lastMove = timeline.time;
-    timeline.startMove('a', to, it['its operator']);
+    timeline.startMove('a', to, it['the last operator']);
     timeline.time += 0.2;
     lookForShard(timeline);
     // In opposite orders, so that most designs abort one.
