@@ -1,4 +1,4 @@
-/** Lab 10's hidden tests: more storms and model checks, sweeps, and situations that a storm is too short or too small for. */
+/** Lab 10's hidden tests: more storms and model checks, sweeps, and situations that a storm is too small for. */
 import type { Test } from '#course';
 import { modelChecks } from './model-checks.ts';
 import { isolation } from './scenarios/isolation.ts';
