@@ -32,15 +32,15 @@ const outageInMove = B.tests.sweep({
   dimensions: {
     condition: [conditions.cut({ from: 'g1', to: 'g2' }), conditions.cut({ from: 'g2', to: 'g1' }), slowOwner],
     'from hop': [2, 3],
-    periods: [SHORT, LONG, 3 * DEADLINE],
+    'for how many periods': [SHORT, LONG, 3 * DEADLINE],
   },
   // The messages of a slow link all arrive, which makes a long case too costly.
-  skips: ({ condition, periods }) => periods > LONG && condition === slowOwner,
+  skips: ({ condition, 'for how many periods': periods }) => periods > LONG && condition === slowOwner,
   world(it) {
     const timeline = smallStore(SLOW);
     const from = startOfHop(it['from hop'], timeline);
     perform(timeline, moves('a', 'g2'));
-    timeline.time += it.periods;
+    timeline.time += it['for how many periods'];
     perform(timeline, runs('c1', append('a/x')), moves('a', 'g1'));
     timeline.impose(it.condition, from);
     return B.finish(timeline);
@@ -53,7 +53,7 @@ const abandonedCommits = C.tests.sweep({
   title: 'the groups lose contact until a client may have given up, and the replies to its next transaction are lost',
   properties: C.properties,
   dimensions: {
-    periods: [LONG, DEADLINE],
+    'periods without contact': [LONG, DEADLINE],
     next: ['a/x', 'a/w', 'b/x', 'b/w'].map((key) => runs('c1', append(key))),
     // A design may take one round trip to read before it commits.
     'replies lost from hop': [2, 4],
@@ -62,7 +62,7 @@ const abandonedCommits = C.tests.sweep({
     const timeline = smallStore(SLOW);
     const start = timeline.time;
     perform(timeline, runs('c1', append('a/x'), append('b/x')));
-    timeline.time += it.periods;
+    timeline.time += it['periods without contact'];
     const repliesLost = startOfHop(it['replies lost from hop'], timeline);
     perform(timeline, it.next);
     timeline.cut(betweenGroups, 'lost', start);

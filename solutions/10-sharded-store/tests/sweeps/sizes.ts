@@ -11,7 +11,7 @@ const opsOn = (...keys: readonly string[]) =>
 
 const shortTransactions = C.tests.sweep({
   id: 'each-short-transaction',
-  title: 'a transaction of up to three ops has two shards to itself',
+  title: 'a transaction of two or three ops has two shards to itself',
   properties: [...C.properties, store.noNeedlessAborts],
   dimensions: { ops: sequencesOf(opsOn('a/x', 'b/x'), 2, 3), 'owner of b': ['g1', 'g2'] },
   // Swapping the shards makes no difference, and one shard alone belongs to part A.

@@ -75,8 +75,8 @@ const replacedKeys = D.tests.sweep({
 });
 
 /** While one group keeps a commit open, the coordinator gets old and repeated messages from another. */
-const stragglers = D.tests.sweep({
-  id: 'each-straggler',
+const unreachableGroups = D.tests.sweep({
+  id: 'each-unreachable-group',
   title: "c1's commit meets a lock and stops reaching one of three groups, and then its old messages arrive",
   properties: D.properties,
   dimensions: {
@@ -91,13 +91,13 @@ const stragglers = D.tests.sweep({
       { name: 'g2 from hop 4', group: 'g2', hop: 4, retries: 0 },
       { name: 'g2 from hop 4 of the first retry', group: 'g2', hop: 4, retries: 1 },
     ],
-    'keys of its next one': [
+    "keys of c1's next transaction": [
       ['a/y', 'b/y'],
       ['b/y', 'c/y'],
     ],
-    'before that': [nothing, failover, moves('a', 'g1'), leavesAndReturns('b')],
+    'before the old messages': [nothing, failover, moves('a', 'g1'), leavesAndReturns('b')],
   },
-  world({ 'c2 is busy': busy, unreachable, 'keys of its next one': next, 'before that': change }) {
+  world({ 'c2 is busy': busy, unreachable, ...it }) {
     const timeline = smallStore(FAST, threeGroups);
     const first = timeline.time;
     const holder = timeline.start('c2', [busy.op, append('a/w')]);
@@ -107,10 +107,10 @@ const stragglers = D.tests.sweep({
     const start = timeline.time;
     const cutFrom = startOfHop(unreachable.hop, timeline) + unreachable.retries;
     const where = mentionsAny([timeline.start('c1', [get('a/x'), append('a/v'), get('b/x'), append('c/x')])]);
-    const nextOps = next.map((key) => append(key));
+    const nextOps = it["keys of c1's next transaction"].map((key) => append(key));
     timeline.startNext('c1', nextOps);
     timeline.time += 1.5;
-    perform(timeline, change);
+    perform(timeline, it['before the old messages']);
     timeline.cut({ to: unreachable.group, where }, 'lost', cutFrom, timeline.time + 1.5);
     timeline.hold(start, start + 0.5, { from: 'g2', to: 'g1', where });
     timeline.replay(first - FAST, timeline.time);
@@ -181,4 +181,4 @@ const unconfirmedMoves = D.tests.sweep({
   },
 });
 
-export const stalls = [stalledHops, replacedKeys, stragglers, unconfirmedMoves];
+export const stalls = [stalledHops, replacedKeys, unreachableGroups, unconfirmedMoves];
