@@ -161,9 +161,10 @@ const isFormOf = (one: AnyProperty, other: AnyProperty): boolean =>
 
 /** The test builders for one part, whose scenarios check these rules. Lab 07 uses them too. */
 export function part(id: string, rules: readonly AnyProperty[], roles = protocol) {
-  const { scenario, storm, modelCheck } = testsOf(id, roles);
+  const { scenario, storm, sweep, modelCheck } = testsOf(id, roles);
   return {
     storm,
+    sweep,
     modelCheck,
     /** Besides its own rules, the scenario checks all safety properties so far. */
     scenario({ properties = [], ...test }: PartScenario) {
@@ -216,6 +217,10 @@ export const stormRules = {
   peersB: [...electionRules, ...rulesB, appliedInTheEnd, peersRepaired, backlog],
   peersC: [...electionRules, ...rulesC, ...ofPeers],
   peersD: withSnapshots(...ofPeers),
+  /** For sweeps in which played peers send s1 a fixed list of messages, and never help it to make progress. */
+  scriptedA: [...electionRules, ...rulesA],
+  scriptedB: [...electionRules, ...rulesB],
+  scriptedD: withSnapshots(),
   /** For storms with one stable leader, short round trips and a load that never rests. */
   loadC: [...electionRules, ...rulesC, ...ofLoad],
   // Few of these runs restart a server that has a snapshot.

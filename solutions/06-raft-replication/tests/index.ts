@@ -22,6 +22,10 @@ import { clusterStorms } from './storms/clusters.ts';
 import { disturbedTests } from './storms/disturbed.ts';
 import { playedTests } from './storms/played.ts';
 import { loadTests } from './storms/under-load.ts';
+import { conditionSweeps } from './sweeps/lasting-conditions.ts';
+import { messageSweeps } from './sweeps/leader-messages.ts';
+import { requestSweeps } from './sweeps/requests.ts';
+import { stallSweeps } from './sweeps/stalls.ts';
 
 export const hiddenTests: readonly Test[] = [
   ...appendTests,
@@ -41,6 +45,10 @@ export const hiddenTests: readonly Test[] = [
   ...playedTests,
   ...loadTests,
   ...disturbedTests,
+  ...messageSweeps,
+  ...requestSweeps,
+  ...conditionSweeps,
+  ...stallSweeps,
   randomLogs,
   ...randomLoads,
 ];

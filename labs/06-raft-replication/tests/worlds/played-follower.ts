@@ -1,5 +1,5 @@
 /** A world for scripts in which the test plays p1 as a follower that answers s1 by itself. */
-import { type NodePlan, type PlannedWorld, typed } from '#course';
+import { type NodeId, type NodePlan, type PlannedWorld, typed } from '#course';
 import type { RaftMessage, ReplicationOptions } from '#lab/shared/raft';
 import type { ReplicationTypes } from '../protocol.ts';
 import { PlayedServer } from './played-server.ts';
@@ -19,14 +19,16 @@ const correctFollower: Follower = {
   answer: (server, request) => server.answer('s1', request),
 };
 
+/** With `cluster` among its options, a played server passes on what it receives. */
+export const listening = (node: NodePlan, cluster: readonly NodeId[]): NodePlan => ({
+  ...node,
+  options: { ...(node.options as ReplicationOptions), cluster },
+});
+
 /** The same world, in which p1 answers every request of s1 at once. */
 export function withPlayedFollower({ plan }: PlannedWorld, { initial, answer } = correctFollower): PlannedWorld {
   const cluster = plan.nodes.map(({ id }) => id);
-  // With `cluster` among its options, a played server passes on what it receives.
-  const nodes = plan.nodes.map(
-    (node): NodePlan =>
-      node.id === 'p1' ? { ...node, options: { ...(node.options as ReplicationOptions), cluster } } : node,
-  );
+  const nodes = plan.nodes.map((node) => (node.id === 'p1' ? listening(node, cluster) : node));
   const follower = workload<PlayedServer>({
     init: () => ({ state: initial() }),
     onOutput(state, node, request) {

@@ -1,0 +1,144 @@
+/**
+ * Sweeps in which a message stalls while something else happens. Just before it arrives, s1 is cut off and receives
+ * another request, so the old message is all that s1 has to go on.
+ */
+import { conditions, crashOf, type Disturbed, filters, type PlannedWorld, stalled, type Test, times } from '#course';
+import * as raft from '#lab/06-raft-replication';
+import { type Asked, commandFrom, firstCommand, readFrom, smallCluster } from './small-cluster.ts';
+
+const { cut, down, silent } = conditions;
+const { DELAY, INTERVAL } = raft;
+
+/**
+ * All servers have the same timeouts. One that always timed out first could, with a stale log, keep resetting the
+ * timers of the others.
+ */
+const timeouts = { electionTimeoutMin: 200, electionTimeoutMax: 300 };
+/** How long an election usually takes at most, in ms. */
+const ELECTION = timeouts.electionTimeoutMax + 5 * DELAY;
+/** When the first request arrives, in ms. */
+const START = ELECTION + INTERVAL;
+
+const FOLLOWERS = ['s2', 's3'];
+/** They restart so late that s1 times out before them. */
+const yieldToS1 = crashOf(FOLLOWERS, ELECTION - timeouts.electionTimeoutMin);
+
+interface Interlude {
+  readonly name: string;
+  /** In ms. */
+  readonly lasts: number;
+  readonly parts: (from: number) => Partial<Disturbed<never>>[];
+  /** When it has a command, counted from its start, and for which servers. */
+  readonly command?: { readonly after: number; readonly nodes: readonly string[] };
+}
+
+const interludes: readonly Interlude[] = [
+  { name: 's1 gets another command', lasts: 1.2 * INTERVAL, parts: () => [], command: { after: 1, nodes: ['s1'] } },
+  { name: 'both followers restart', lasts: 1.2 * INTERVAL, parts: (from) => [crashOf(FOLLOWERS, 1)(from)] },
+  { name: 's1 restarts and wins again', lasts: ELECTION, parts: (from) => [crashOf(['s1'], 1)(from), yieldToS1(from)] },
+  {
+    name: 'another server takes over and gets a command',
+    lasts: ELECTION + raft.MOMENT,
+    parts: (from) => [silent('s1').during(from, from + ELECTION + raft.MOMENT)],
+    command: { after: ELECTION, nodes: FOLLOWERS },
+  },
+  {
+    name: 'another server takes over and gets a command, and then s1 wins again',
+    lasts: 2 * ELECTION + 1.2 * INTERVAL,
+    parts: (from) => [silent('s1').during(from, from + ELECTION), yieldToS1(from + ELECTION + 1.2 * INTERVAL)],
+    command: { after: ELECTION, nodes: FOLLOWERS },
+  },
+];
+
+const command = { name: 'a command', request: commandFrom('ann') };
+const read = { name: 'a read', request: readFrom('ann') };
+const laterRequests = [
+  { name: 'a command', request: commandFrom('cy') },
+  { name: 'a read', request: readFrom('cy') },
+];
+
+interface Stall {
+  readonly setup: raft.Setup;
+  readonly requests: readonly Asked[];
+  /** The faults that come before the interlude, which begins at `from`. */
+  readonly parts: readonly Partial<Disturbed>[];
+  readonly from: number;
+  readonly meanwhile: Interlude;
+  readonly next: raft.ClientRequest;
+}
+
+function world({ setup, requests, parts, from, meanwhile, next }: Stall): PlannedWorld {
+  const to = from + meanwhile.lasts;
+  const healAt = to + raft.MOMENT;
+  const { command: other } = meanwhile;
+  return smallCluster({
+    nodes: raft.servers(times(3, () => ({ ...timeouts, ...setup }))),
+    requests: [
+      firstCommand(ELECTION),
+      ...requests,
+      ...(other?.nodes.map((node) => ({ at: from + other.after, node, request: commandFrom('bob') })) ?? []),
+      { at: to - DELAY, node: 's1', request: next },
+    ],
+    parts: [yieldToS1(1), ...parts, ...meanwhile.parts(from), cut({ from: 's1' }).during(to - DELAY, healAt)],
+    healAt,
+    retries: true,
+  });
+}
+
+const hops = [
+  { name: 'the request to s3', hop: 1, match: { to: 's3' } },
+  { name: 'the requests to both followers', hop: 1, match: {} },
+  { name: 'the replies of both followers', hop: 2, match: {} },
+];
+
+export const stallSweeps: readonly Test[] = [
+  raft.partC.sweep({
+    id: 'stall-sweep',
+    title: 'the messages for one request stall while servers restart or the leader changes',
+    properties: raft.stormRules.C,
+    dimensions: {
+      request: [command, read],
+      stalled: hops,
+      meanwhile: interludes,
+      next: laterRequests,
+      maxEntries: [1, 64],
+    },
+    world({ request, stalled: { hop, match }, meanwhile, next, maxEntries }) {
+      const stall = stalled({ start: START, delay: DELAY, hop, match, for: meanwhile.lasts });
+      const requests = [{ at: START, node: 's1', request: request.request }];
+      return world({
+        setup: { maxEntries },
+        requests,
+        parts: [stall],
+        from: stall.from,
+        meanwhile,
+        next: next.request,
+      });
+    },
+  }),
+
+  raft.partD.sweep({
+    id: 'snapshot-stall-sweep',
+    title: 'a snapshot or its reply stalls while servers restart or the leader changes',
+    properties: raft.stormRules.D,
+    dimensions: {
+      stalled: ['installSnapshot', 'snapshotReply'],
+      meanwhile: interludes,
+      next: laterRequests,
+      compactAfter: [1, 2],
+    },
+    world({ stalled: type, meanwhile, next, compactAfter }) {
+      // s3 misses more entries than s1 may retain. After it returns, s1 needs up to two heartbeats to notice that.
+      const requests = times(2 * compactAfter + 1, (i) => ({
+        at: START + i,
+        node: 's1',
+        request: commandFrom(`c${i + 1}`),
+      }));
+      const returns = START + raft.MOMENT;
+      const from = returns + 1.5 * INTERVAL;
+      const hold = filters.holdUntil({ type, window: [returns, from] }, from + meanwhile.lasts);
+      const parts = [down('s3').during(START - 1, returns), { filters: [hold] }];
+      return world({ setup: { compactAfter }, requests, parts, from, meanwhile, next: next.request });
+    },
+  }),
+];
