@@ -217,10 +217,9 @@ export const stormRules = {
   peersB: [...electionRules, ...rulesB, appliedInTheEnd, peersRepaired, backlog],
   peersC: [...electionRules, ...rulesC, ...ofPeers],
   peersD: withSnapshots(...ofPeers),
-  /** For sweeps in which played peers send s1 a fixed list of messages, and never help it to make progress. */
-  scriptedA: [...electionRules, ...rulesA],
+  /** For sweeps in which the test plays the peers of s1, and the network never heals. */
   scriptedB: [...electionRules, ...rulesB],
-  scriptedD: withSnapshots(),
+  scriptedD: withSnapshots(replies.readConfirmed),
   /** For storms with one stable leader, short round trips and a load that never rests. */
   loadC: [...electionRules, ...rulesC, ...ofLoad],
   // Few of these runs restart a server that has a snapshot.

@@ -23,8 +23,8 @@ import { disturbedTests } from './storms/disturbed.ts';
 import { playedTests } from './storms/played.ts';
 import { loadTests } from './storms/under-load.ts';
 import { conditionSweeps } from './sweeps/lasting-conditions.ts';
+import { lateReplySweep } from './sweeps/late-replies.ts';
 import { messageSweeps } from './sweeps/leader-messages.ts';
-import { requestSweeps } from './sweeps/requests.ts';
 import { stallSweeps } from './sweeps/stalls.ts';
 
 export const hiddenTests: readonly Test[] = [
@@ -46,7 +46,7 @@ export const hiddenTests: readonly Test[] = [
   ...loadTests,
   ...disturbedTests,
   ...messageSweeps,
-  ...requestSweeps,
+  lateReplySweep,
   ...conditionSweeps,
   ...stallSweeps,
   randomLogs,

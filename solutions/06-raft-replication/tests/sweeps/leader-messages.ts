@@ -1,108 +1,122 @@
 /**
- * Sweeps in which s1 receives every short sequence of requests from the leaders of one history. The network may lose,
- * delay and duplicate any of them, so every sequence is legal. The history, among five servers:
+ * Sweeps in which s1 receives requests from the leaders of one history. The network may lose, delay and duplicate any
+ * of them, so every sequence is legal. The history:
  *
- * - p1 leads term 2. It has committed index 3, and its later entries reach only s1.
+ * - p1 leads term 2. It knows that index 3 is committed, and its own entries reach only s1.
  * - s1 may campaign in term 3, and may win, but no server stores an entry of that term.
- * - p2 leads the next term, with the votes of p3 and p4. It commits its own entries with p1 and p3.
- * - p3 leads the term after that. Then p4, which is behind, campaigns in vain, and some terms later p3 leads again.
+ * - p2 leads term 3 or 4, with the votes of p3 and p4. It has one more entry of term 1, and commits that and its own
+ *   entries with p1 and p3.
+ * - p3 leads the next term. Then p4, which is behind, campaigns in vain, and some terms later p3 leads again.
  */
 import {
+  crashOf,
   type Disturbed,
   disturbed,
+  endsOf,
   type NodeId,
   type PlannedWorld,
   sequencesOf,
   type Test,
   times,
-  typed,
 } from '#course';
 import * as raft from '#lab/06-raft-replication';
+import { CAMPAIGN, GAP, IDS, playedWorkload, withFourPlayed } from './five-servers.ts';
 
-/** A played server outputs the messages that it receives. */
-const { workload } = typed<Omit<raft.ReplicationTypes, 'output'> & { readonly output: raft.RaftMessage }>();
+const OLD_LOG = [1, 1, 1, 2, 2, 2, 2, 2];
 
-const IDS = ['s1', 'p1', 'p2', 'p3', 'p4'];
-/** The time between two steps, in ms. */
-const GAP = 10;
-/** By this time even a slow s1 has timed out and asked for votes, and it has not timed out again. In ms. */
-const CAMPAIGN = 3.6 * raft.INTERVAL;
-
-const roles = ['follower', 'candidate', 'leader'] as const;
-type Role = (typeof roles)[number];
-
-function leadersOf(role: Role) {
-  // Unless s1 wins term 3, p2 does.
-  const term = role === 'leader' ? 4 : 3;
-  const log = [1, 1, 2, term, term, term, term];
+/** `term` is that of p2. */
+function historyOf(term: number) {
+  const log = [1, 1, 1, 1, term, term, term, term];
   return {
-    p1: raft.messagesOf(2, [1, 1, 2, 2, 2, 2, 2], IDS),
+    p1: raft.messagesOf(2, OLD_LOG, IDS),
     p2: raft.messagesOf(term, log, IDS),
     p3: raft.messagesOf(term + 1, log, IDS),
-    candidate: { type: 'requestVote', term: term + 2, ...raft.endOf(log.slice(0, 4)) } as const,
+    candidate: { type: 'requestVote', term: term + 2, ...raft.endOf(log.slice(0, 5)) } as const,
     last: raft.messagesOf(term + 5, [...log, term + 5, term + 5], IDS),
   };
 }
-type Leaders = ReturnType<typeof leadersOf>;
+type History = ReturnType<typeof historyOf>;
+type Leader = 'p1' | 'p2' | 'p3';
+
+// ── Steps ───────────────────────────────────────────────────────────────────────────────────────────────────────────
 
 interface Step {
   readonly name: string;
   /** In ms. */
   readonly lasts: number;
-  readonly at: (at: number, leaders: Leaders) => Partial<Disturbed>;
+  readonly at: (at: number, history: History) => Partial<Disturbed>;
 }
 
-const sends = (node: NodeId, what: string, messageOf: (leaders: Leaders) => raft.RaftMessage): Step => ({
+const sends = (node: NodeId, what: string, messageOf: (history: History) => raft.RaftMessage): Step => ({
   name: `${node} ${what}`,
   lasts: GAP,
-  at: (at, leaders) => ({ requests: [{ at, node, request: { to: 's1', message: messageOf(leaders) } }] }),
+  at: (at, history) => ({ requests: [{ at, node, request: { to: 's1', message: messageOf(history) } }] }),
 });
 
-function entries(leader: 'p1' | 'p2' | 'p3', after: number, last: number, commit: number): Step {
+function entries(sender: Leader, after: number, last: number, commit: number): Step {
   const what = after === last ? `a heartbeat at index ${last}` : `entries ${after + 1} to ${last}`;
-  return sends(leader, `sends ${what} with leaderCommit ${commit}`, (it) => it[leader].append(after, last, commit));
+  return sends(sender, `sends ${what} with leaderCommit ${commit}`, (it) => it[sender].append(after, last, commit));
 }
 
-const snapshot = (leader: 'p1' | 'p2' | 'p3', last: number): Step =>
-  sends(leader, `sends a snapshot up to index ${last}`, (it) => it[leader].snapshot(last));
+const snapshot = (sender: Leader, last: number): Step =>
+  sends(sender, `sends a snapshot up to index ${last}`, (it) => it[sender].snapshot(last));
 
 const asksForVote = sends('p4', 'asks for a vote', (it) => it.candidate);
 const timesOut: Step = { name: 's1 times out', lasts: CAMPAIGN, at: () => ({}) };
-const restarts: Step = {
-  name: 's1 restarts',
-  lasts: GAP,
-  at: (at) => ({ faults: [{ kind: 'crash', node: 's1', at, restartAfter: 1 }] }),
-};
+const restarts: Step = { name: 's1 restarts', lasts: GAP, at: crashOf(['s1'], 1) };
 
 /** The same step, but s1 crashes after this share of the effects of its handler. */
 const interrupted = (step: Step, u: number): Step => ({
   ...step,
-  at: (at, leaders) => ({
-    ...step.at(at, leaders),
+  at: (at, history) => ({
+    ...step.at(at, history),
     faults: [{ kind: 'crash', node: 's1', at, u, waitMs: GAP / 2, restartAfter: 1 }],
   }),
 });
 
-const appends = [
-  entries('p1', 1, 4, 1),
-  entries('p1', 5, 7, 3),
-  entries('p2', 0, 2, 7),
-  entries('p2', 2, 5, 2),
-  entries('p2', 3, 3, 6),
-  entries('p2', 3, 7, 5),
-  entries('p2', 5, 5, 5),
-  entries('p2', 6, 7, 7),
-  entries('p3', 4, 6, 0),
-];
-const snapshots = [snapshot('p1', 3), ...[1, 2, 3, 4, 7].map((last) => snapshot('p2', last))];
+const crashPoints = times(8, (i) => ({ name: `after ${i}/7 of the handler’s effects`, u: (i + 0.5) / 8 }));
 
-const closing = [
-  sends('p3', 'repairs the log', ({ last }) => last.append(2, 8, 8)),
-  sends('p3', 'sends one more entry', ({ last }) => last.append(7, 9, 9)),
+const appends = [
+  entries('p2', 0, 2, 8),
+  entries('p2', 2, 6, 2),
+  entries('p2', 3, 3, 6),
+  entries('p2', 3, 8, 5),
+  entries('p2', 5, 5, 5),
+  entries('p2', 8, 8, 8),
+  entries('p3', 4, 7, 0),
 ];
+/** The entry of s1 has a later term, an earlier term, or does not exist. */
+const conflictingSnapshots = [4, 5, 8].map((last) => snapshot('p2', last));
+const snapshots = [...[1, 2, 3].map((last) => snapshot('p2', last)), ...conflictingSnapshots];
+
+const oldRequests = [entries('p1', 1, 4, 1), entries('p1', 8, 8, 3), ...[1, 2, 3].map((last) => snapshot('p1', last))];
+
+/** In the end s1 must apply the log of p3, which reveals what the steps have done to its own. */
+const closing = [
+  sends('p3', 'repairs the log', ({ last }) => last.append(2, 9, 9)),
+  sends('p3', 'sends one more entry', ({ last }) => last.append(8, 10, 10)),
+];
+
+// ── Roles ───────────────────────────────────────────────────────────────────────────────────────────────────────────
+
+interface Role {
+  readonly name: string;
+  /** How s1 gets there. */
+  readonly steps: readonly Step[];
+  readonly termOfP2: number;
+  readonly wins?: boolean;
+}
+
+const follower: Role = { name: 'follower', steps: [], termOfP2: 3 };
+const ahead: readonly Role[] = [
+  { name: 'follower in a later term', steps: [asksForVote], termOfP2: 3 },
+  { name: 'candidate in a later term', steps: [timesOut, timesOut], termOfP2: 3 },
+];
+const leader: Role = { name: 'leader', steps: [timesOut], termOfP2: 4, wins: true };
+const candidate: Role = { name: 'candidate', steps: [timesOut], termOfP2: 4 };
 
 /** p3 and p4 vote for s1 in term 3. */
-const voters = workload<null>({
+const voters = playedWorkload<null>({
   init: () => ({ state: null }),
   onOutput(state, node, { type, term }) {
     if (type !== 'requestVote' || term !== 3 || (node !== 'p3' && node !== 'p4')) return { state };
@@ -111,69 +125,75 @@ const voters = workload<null>({
   },
 });
 
-/**
- * s1 starts with five entries of p1, and knows that two are committed. In the end it must apply the log of p3, which
- * reveals what the steps have done to its own.
- */
-function world(role: Role, steps: readonly Step[], compactAfter: number | null): PlannedWorld {
-  // The shrinker removes no server that another's options name. In a smaller cluster, the history is not legal.
-  const nodes = raft
-    .servers([{ term: 2, log: [1, 1, 2, 2, 2], compactAfter }], IDS.length - 1)
-    .map((node) => (node.id === 's1' ? node : raft.listening(node, IDS)));
-  const opening = [entries('p1', 2, 2, 2), ...(role === 'follower' ? [] : [timesOut])];
-  const leaders = leadersOf(role);
-  const parts: Partial<Disturbed>[] = [];
-  let at = GAP;
-  for (const step of [...opening, ...steps, ...closing]) {
-    parts.push(step.at(at, leaders));
-    at += step.lasts;
-  }
-  const plan = disturbed({ nodes, network: { delay: raft.DELAY }, until: at }, ...parts);
-  return { plan, ...(role === 'leader' && { workload: voters }) };
+interface Start {
+  readonly role?: Role;
+  readonly commitIndex?: number;
+  readonly compactAfter?: number | null;
 }
 
-/** After its first request, s1 is usually a follower anyway. */
-const isRedundant = ({ role, steps }: { role: Role; steps: readonly Step[] }) =>
-  role !== 'follower' && steps.length > 1;
-
-const crashPoints = times(8, (i) => ({ name: `after ${i}/7 of the handler’s effects`, u: (i + 0.5) / 8 }));
+/** s1 starts with six entries of p1. */
+function world(
+  steps: readonly Step[],
+  { role = follower, commitIndex = 2, compactAfter = null }: Start = {},
+): PlannedWorld {
+  const history = historyOf(role.termOfP2);
+  const parts: Partial<Disturbed>[] = [];
+  let at = GAP;
+  for (const step of [entries('p1', commitIndex, commitIndex, commitIndex), ...role.steps, ...steps, ...closing]) {
+    parts.push(step.at(at, history));
+    at += step.lasts;
+  }
+  const nodes = withFourPlayed({ term: 2, log: OLD_LOG.slice(0, 6), compactAfter });
+  const plan = disturbed({ nodes, network: { delay: raft.DELAY }, until: at }, ...parts);
+  return { plan, ...(role.wins && { workload: voters }) };
+}
 
 export const messageSweeps: readonly Test[] = [
-  raft.partA.sweep({
-    id: 'entries-sweep',
-    title: 'a server receives one or two requests from leaders whose logs conflict',
-    properties: raft.stormRules.scriptedA,
-    dimensions: { role: roles, steps: sequencesOf([...appends, asksForVote, timesOut], 1, 2) },
-    skips: isRedundant,
-    world: ({ role, steps }) => world(role, steps, null),
+  raft.partB.sweep({
+    id: 'two-request-sweep',
+    title: 'a follower receives two requests from leaders whose logs conflict with its own, and then restarts',
+    properties: raft.stormRules.scriptedB,
+    dimensions: { requests: sequencesOf(appends, 2, 2) },
+    world: ({ requests }) => world([...requests, restarts]),
   }),
 
-  raft.partB.sweep({
-    id: 'crash-sweep',
-    title: 'a follower crashes at each point of handling a request',
-    properties: raft.stormRules.scriptedB,
-    dimensions: { request: appends, crash: crashPoints },
-    world: ({ request, crash }) => world('follower', [interrupted(request, crash.u), asksForVote], null),
+  raft.partD.sweep({
+    id: 'role-sweep',
+    title: 'a candidate or a leader receives each kind of request from the leader of a later term',
+    properties: raft.stormRules.scriptedD,
+    dimensions: {
+      role: [candidate, leader],
+      request: [...snapshots, ...appends],
+      commitIndex: [1, 2, 3],
+      compactAfter: endsOf(raft.promises.compactAfter),
+    },
+    world: ({ request, ...start }) => world([request], start),
+  }),
+
+  raft.partD.sweep({
+    id: 'old-request-sweep',
+    title: 'a server receives each kind of request from an earlier term',
+    properties: raft.stormRules.scriptedD,
+    dimensions: {
+      role: [...ahead, leader],
+      commitIndex: [0, 1, 2, 3],
+      compactAfter: endsOf(raft.promises.compactAfter),
+    },
+    world: (start) =>
+      world([...oldRequests, ...(start.role === leader ? [asksForVote] : [...appends, ...snapshots])], start),
   }),
 
   raft.partD.sweep({
     id: 'install-sweep',
-    title: 'a server receives a snapshot before or after another request, a restart or a timeout',
-    properties: raft.stormRules.scriptedD,
-    dimensions: {
-      role: roles,
-      steps: sequencesOf([...snapshots, ...appends, asksForVote, timesOut, restarts], 1, 2),
-      compactAfter: [1, 30],
-    },
-    skips: (it) => isRedundant(it) || (it.steps.length > 1 && !it.steps.some((step) => snapshots.includes(step))),
-    world: ({ role, steps, compactAfter }) => world(role, steps, compactAfter),
-  }),
-
-  raft.partD.sweep({
-    id: 'install-crash-sweep',
     title: 'a follower crashes at each point of installing a snapshot',
     properties: raft.stormRules.scriptedD,
-    dimensions: { request: snapshots.slice(3), crash: crashPoints, next: [asksForVote, timesOut, restarts] },
-    world: ({ request, crash, next }) => world('follower', [interrupted(request, crash.u), next], 2),
+    dimensions: {
+      request: conflictingSnapshots,
+      crash: crashPoints,
+      commitIndex: [0, 3],
+      next: [asksForVote, timesOut],
+    },
+    world: ({ request, crash, commitIndex, next }) =>
+      world([interrupted(request, crash.u), next], { commitIndex, compactAfter: 1 }),
   }),
 ];

@@ -19,15 +19,8 @@ export type Asked = RequestPlan<raft.ClientRequest>;
 export const commandFrom = (client: string): raft.ClientRequest => raft.append(client, 1, `${client};`);
 export const readFrom = (client: string): raft.ClientRequest => raft.read(client, 1);
 
-/** When even a slow s1 has won, in ms. It may count ticks, and may defer its vote requests. */
-export const wonAt = (timeout: number, interval: number, delay: number): number => timeout + 1.5 * interval + 3 * delay;
-
-const WON = wonAt(200, raft.INTERVAL, raft.DELAY);
-/** With the usual timing: when s1 has committed a first command, and is between two heartbeats. In ms. */
-export const START = 4.3 * raft.INTERVAL;
-
 /** A leader may drop reads until it has committed an entry. */
-export const firstCommand = (at = WON): Asked => ({ at, node: 's1', request: commandFrom('first') });
+export const firstCommand = (at: number): Asked => ({ at, node: 's1', request: commandFrom('first') });
 
 export interface Load {
   readonly name: string;
@@ -38,6 +31,7 @@ export interface Load {
 
 export interface SmallCluster {
   readonly nodes: readonly NodePlan[];
+  /** No client has more than one operation. */
   readonly requests: readonly Asked[];
   readonly parts?: readonly Partial<Disturbed>[];
   /** After the last of `requests`, in ms. */
@@ -49,6 +43,8 @@ export interface SmallCluster {
   readonly retries: boolean;
   /** It begins with the first request, and goes on until all of `requests` are answered. */
   readonly load?: Load | null;
+  /** The requests that follow healing. Default: a command from the latecomer, and then a read. */
+  readonly closing?: readonly raft.ClientRequest[];
 }
 
 interface Clients {
@@ -63,9 +59,9 @@ interface Clients {
   streamed: number;
 }
 
-function clientsOf({ nodes, requests, healAt, retries, load }: SmallCluster): Workload<Clients> {
+function clientsOf(setting: SmallCluster): Workload<Clients> {
+  const { nodes, requests, healAt, retries, load, closing = [commandFrom(raft.LATECOMER), readFrom('last')] } = setting;
   const ask = ({ target }: Clients, request: raft.ClientRequest) => ({ node: target, after: 0, request });
-  const latest = requests.map(({ request }) => request).sort((a, b) => a.seq - b.seq);
 
   function goOn(state: Clients) {
     const request = state.isHealed && state.open.size === 0 ? state.closing.shift() : undefined;
@@ -75,22 +71,22 @@ function clientsOf({ nodes, requests, healAt, retries, load }: SmallCluster): Wo
   }
 
   function stream(state: Clients, { every, requestFrom }: Load) {
-    if (!latest.some(({ client }) => state.open.has(client))) return { state };
+    if (!requests.some(({ request }) => state.open.has(request.client))) return { state };
+    // Nobody waits for it, because a new leader may drop a read.
     const request = requestFrom(`c${++state.streamed}`);
-    state.open.set(request.client, request);
     return { state, requests: [ask(state, request)], wake: [{ after: every, key: 'load' }] };
   }
 
-  function finish(state: Clients, { client, seq }: { client: string; seq: number }) {
-    if (state.open.get(client)?.seq === seq) state.open.delete(client);
+  function finish(state: Clients, { client }: { client: string }) {
+    state.open.delete(client);
     return goOn(state);
   }
 
   return workload<Clients>({
     init: () => ({
       state: {
-        open: new Map(latest.map((request) => [request.client, request])),
-        closing: [commandFrom(raft.LATECOMER), readFrom('last')],
+        open: new Map(requests.map(({ request }) => [request.client, request])),
+        closing: [...closing],
         isHealed: false,
         target: 's1',
         streamed: 0,
@@ -124,17 +120,16 @@ function isOver(statuses: readonly (raft.ReplicationStatus | null)[], { open, cl
   return new Set(statuses.map((it) => it?.commitIndex)).size === 1;
 }
 
-/** After healing, the latecomer sends a command, and then a last client reads. */
 export function smallCluster(setting: SmallCluster): PlannedWorld {
-  const { nodes, parts = [], healAt, up = 'all', delay = raft.DELAY, retries } = setting;
+  const { nodes, parts = [], healAt, up = 'all', delay = raft.DELAY, load } = setting;
   const plan = {
     nodes,
     network: { delay },
     healAt,
     up,
     until: healAt + raft.EVENTUALLY,
-    // A request that was repeated is owed a second reply, which the clients do not wait for.
-    endsWhen: endsWhen<Clients>({ holds: isOver, for: retries ? 0 : raft.INTERVAL }),
+    // The replies to the load may come after the last one that the clients wait for.
+    endsWhen: endsWhen<Clients>({ holds: isOver, for: load ? raft.INTERVAL : 0 }),
   } as const;
   return { plan: disturbed(plan, ...parts), workload: clientsOf(setting) };
 }

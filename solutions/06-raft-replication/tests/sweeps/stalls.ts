@@ -50,11 +50,9 @@ const interludes: readonly Interlude[] = [
   },
 ];
 
-const command = { name: 'a command', request: commandFrom('ann') };
-const read = { name: 'a read', request: readFrom('ann') };
-const laterRequests = [
-  { name: 'a command', request: commandFrom('cy') },
-  { name: 'a read', request: readFrom('cy') },
+const kinds = [
+  { name: 'a command', from: commandFrom },
+  { name: 'a read', from: readFrom },
 ];
 
 interface Stall {
@@ -97,22 +95,21 @@ export const stallSweeps: readonly Test[] = [
     title: 'the messages for one request stall while servers restart or the leader changes',
     properties: raft.stormRules.C,
     dimensions: {
-      request: [command, read],
+      request: kinds,
       stalled: hops,
       meanwhile: interludes,
-      next: laterRequests,
-      maxEntries: [1, 64],
+      next: kinds,
     },
-    world({ request, stalled: { hop, match }, meanwhile, next, maxEntries }) {
+    world({ request, stalled: { hop, match }, meanwhile, next }) {
       const stall = stalled({ start: START, delay: DELAY, hop, match, for: meanwhile.lasts });
-      const requests = [{ at: START, node: 's1', request: request.request }];
+      const requests = [{ at: START, node: 's1', request: request.from('ann') }];
       return world({
-        setup: { maxEntries },
+        setup: {},
         requests,
         parts: [stall],
         from: stall.from,
         meanwhile,
-        next: next.request,
+        next: next.from('cy'),
       });
     },
   }),
@@ -124,21 +121,18 @@ export const stallSweeps: readonly Test[] = [
     dimensions: {
       stalled: ['installSnapshot', 'snapshotReply'],
       meanwhile: interludes,
-      next: laterRequests,
+      next: kinds,
       compactAfter: [1, 2],
     },
     world({ stalled: type, meanwhile, next, compactAfter }) {
-      // s3 misses more entries than s1 may retain. After it returns, s1 needs up to two heartbeats to notice that.
-      const requests = times(2 * compactAfter + 1, (i) => ({
-        at: START + i,
-        node: 's1',
-        request: commandFrom(`c${i + 1}`),
-      }));
+      // s3 misses more entries than s1 may retain. s1 notices that within a heartbeat of its return.
+      const missed = times(2 * compactAfter + 1, (i) => [commandFrom(`w${i + 1}`), readFrom(`r${i + 1}`)]).flat();
+      const requests = missed.map((request, i) => ({ at: START + i, node: 's1', request }));
       const returns = START + raft.MOMENT;
       const from = returns + 1.5 * INTERVAL;
       const hold = filters.holdUntil({ type, window: [returns, from] }, from + meanwhile.lasts);
       const parts = [down('s3').during(START - 1, returns), { filters: [hold] }];
-      return world({ setup: { compactAfter }, requests, parts, from, meanwhile, next: next.request });
+      return world({ setup: { compactAfter }, requests, parts, from, meanwhile, next: next.from('cy') });
     },
   }),
 ];
