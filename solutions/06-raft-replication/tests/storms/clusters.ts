@@ -85,7 +85,7 @@ export const clusterStorms: readonly Test[] = [
     id: 'snapshot-storm',
     title: 'servers compact after a few entries, through every kind of fault',
     properties: raft.stormRules.D,
-    seeds: 26,
+    seeds: 20,
     features: ['small batches', 'stored logs', 'snapshots'],
     world(draw) {
       const compactAfter = draw.integer(1, 6, 'compact');

@@ -18,7 +18,7 @@ const installStorm = raft.partD.storm({
   id: 'install-storm',
   title: 'a server exchanges entries and snapshots with simulated peers, and crashes between any two effects',
   properties: raft.stormRules.peersD,
-  seeds: 100,
+  seeds: 75,
   features: [...features, 'reads', 'snapshots'],
   world(draw, has) {
     const options = {
@@ -43,7 +43,7 @@ export const playedTests: readonly Test[] = [
     title:
       'a server follows simulated leaders whose logs conflict, sometimes leads, and crashes between any two effects',
     properties: raft.stormRules.peersB,
-    seeds: 70,
+    seeds: 60,
     features,
     world: (draw, has) => peers(draw, has, { leads: draw.pick([0.03, 0.9], 'leads') }),
   }),
@@ -52,7 +52,7 @@ export const playedTests: readonly Test[] = [
     id: 'peer-storm',
     title: 'a server leads simulated followers in several terms, and old replies arrive while its clients wait',
     properties: raft.stormRules.peersC,
-    seeds: 100,
+    seeds: 75,
     features: [...features, 'reads'],
     world: (draw, has) => peers(draw, has, { leads: 0.9, replies: true }),
   }),

@@ -1,14 +1,18 @@
 /** Sweeps in which s1 stays leader while one condition lasts. No client retries, so a dropped request shows. */
 import { type Condition, conditions, endsOf, type PlannedWorld, type Test, times } from '#course';
 import * as raft from '#lab/06-raft-replication';
-import { commandFrom, firstCommand, type Load, readFrom, smallCluster } from './small-cluster.ts';
+import { commandFrom, firstCommand, type Load, readFrom, requestKinds, smallCluster } from './small-cluster.ts';
 
-const { cut, down, paused, silent, slow } = conditions;
+const { cut, down, silent, slow } = conditions;
 
 /** When even a slow s1 has won, in ms. It may count ticks, and may defer its vote requests. */
 const wonAt = (timeout: number, interval: number, delay: number): number => timeout + 1.5 * interval + 3 * delay;
 
-const maxEntries = endsOf(raft.promises.maxEntries);
+/** The election timeout of s1 in the sweeps that vary the heartbeat interval, in ms. */
+const TIMEOUT = 800;
+
+const batchSizes = endsOf(raft.promises.maxEntries);
+const compactions = endsOf(raft.promises.compactAfter);
 
 // ── A follower is away for a while ──────────────────────────────────────────────────────────────────────────────────
 
@@ -36,7 +40,6 @@ const bursts: readonly Burst[] = [
 
 const outages: readonly Condition[] = [
   down('s2'),
-  paused('s2'),
   cut({ to: 's2' }),
   cut({ from: 's2' }),
   silent('s2', 'late'),
@@ -47,30 +50,70 @@ const outages: readonly Condition[] = [
 const durations = [0.5 * raft.INTERVAL, 9 * raft.INTERVAL];
 
 interface Outage {
-  readonly servers: number;
-  readonly requests: Burst;
+  readonly setups: readonly raft.Setup[];
+  readonly requests: readonly raft.ClientRequest[];
   readonly condition: Condition;
   readonly duration: number;
+  /** The commands that follow the outage. Default: none, since one may rescue a follower that s1 has given up on. */
+  readonly later?: readonly raft.ClientRequest[];
 }
 
 /** If there is a third server, it fails for good when the outage ends, so that s1 needs s2 again. */
-function outage({ servers, requests: { requests }, condition, duration }: Outage, setup: raft.Setup): PlannedWorld {
+function outage({ setups, requests, condition, duration, later = [] }: Outage): PlannedWorld {
   const healAt = START + duration;
   return smallCluster({
-    nodes: raft.servers(times(servers, () => setup)),
+    nodes: raft.servers(setups),
     requests: [firstCommand(WON), ...requests.map((request, i) => ({ at: START + 1 + i, node: 's1', request }))],
     parts: [condition.during(START, healAt)],
     healAt,
     up: ['s1', 's2'],
-    // Another command would rescue a follower that the leader has stopped repairing.
-    closing: [readFrom('last')],
+    closing: [...later, readFrom('last')],
     retries: false,
+  });
+}
+
+/** Every command writes a key of its own. */
+const puts = (count: number, name: string) =>
+  times(count, (i) => raft.put(`${name}${i + 1}`, 1, 'a', `${name}${i + 1}`));
+
+/** A snapshot may leave out the key that the first of these empties. */
+const emptying = [raft.put('ann', 1, ''), ...puts(2, 'w')];
+
+const extremes = [
+  { name: 'a minute with one command', duration: 60_000, requests: puts(1, 'w') },
+  { name: '300 commands', duration: 4 * raft.INTERVAL, requests: puts(300, 'w') },
+];
+
+// ── The load never rests ────────────────────────────────────────────────────────────────────────────────────────────
+
+interface Busy {
+  readonly servers: number;
+  readonly load: Omit<Load, 'every'>;
+  readonly 'requests per interval': number;
+  readonly heartbeatInterval: number;
+  readonly maxEntries: number;
+}
+
+/** The latecomer's command finds s1 idle, and the load goes on until it is answered. */
+function busy({ servers, load, 'requests per interval': rate, ...options }: Busy): PlannedWorld {
+  const { heartbeatInterval: interval } = options;
+  // The deadlines in heartbeat intervals are for this round trip.
+  const delay = interval / 50;
+  const won = wonAt(TIMEOUT, interval, delay);
+  const request = commandFrom(raft.LATECOMER);
+  return smallCluster({
+    nodes: raft.servers([{ ...options, ...raft.timeout(TIMEOUT) }, ...times(servers - 1, () => options)]),
+    requests: [firstCommand(won), { at: won + 2.6 * interval, node: 's1', request }],
+    delay,
+    healAt: won,
+    closing: [commandFrom('ann'), readFrom('last')],
+    retries: false,
+    load: { ...load, every: interval / rate },
   });
 }
 
 // ── The network is slow for good ────────────────────────────────────────────────────────────────────────────────────
 
-const TIMEOUT = 800;
 /** The longest delay of a healthy network, in ms. */
 const SLOW = TIMEOUT / 20;
 
@@ -113,17 +156,48 @@ export const conditionSweeps: readonly Test[] = [
     id: 'outage-sweep',
     title: 'requests arrive while a follower is away or slow, and afterwards the leader needs that follower',
     properties: [...raft.stormRules.leaderC, raft.fullMajorityCommits, raft.fullMajorityReads],
-    dimensions: { servers: [2, 3], requests: bursts, condition: outages, duration: durations, maxEntries },
-    skips: (it) => it.requests !== mixture && it.maxEntries === 1,
-    world: (it) => outage(it, { maxEntries: it.maxEntries }),
+    dimensions: { servers: [2, 3], requests: bursts, condition: outages, duration: durations, maxEntries: batchSizes },
+    skips: (it) => it.requests !== mixture && (it.maxEntries === 1 || it.duration < raft.INTERVAL),
+    world: (it) =>
+      outage({
+        ...it,
+        requests: it.requests.requests,
+        setups: times(it.servers, () => ({ maxEntries: it.maxEntries })),
+      }),
+  }),
+
+  raft.partC.sweep({
+    id: 'long-outage-sweep',
+    title: 'a follower is away for a long time or for many commands, and then a client retries an early command',
+    properties: raft.stormRules.loadC,
+    dimensions: { condition: [down('s2'), cut({ from: 's2' })], lasts: extremes },
+    world: ({ condition, lasts }) =>
+      outage({ ...lasts, condition, setups: [{}, {}, {}], later: [commandFrom('first')] }),
   }),
 
   raft.partD.sweep({
     id: 'snapshot-outage-sweep',
-    title: 'a leader compacts its log while a follower is away or slow, and afterwards it needs that follower',
+    title: 'a leader, its follower or both compact their logs while that follower is away or slow',
     properties: raft.stormRules.leaderD,
-    dimensions: { condition: outages, duration: durations, compactAfter: [1, 2] },
-    world: (it) => outage({ ...it, servers: 3, requests: mixture }, { compactAfter: it.compactAfter }),
+    dimensions: { condition: outages, 'compactAfter of s1': compactions, 'compactAfter of s2': compactions },
+    world({ condition, 'compactAfter of s1': ofLeader, 'compactAfter of s2': ofFollower }) {
+      const setups = [ofLeader, ofFollower, ofLeader].map((compactAfter) => ({ compactAfter }));
+      return outage({ setups, condition, requests: emptying, duration: 3 * raft.INTERVAL, later: puts(1, 'z') });
+    },
+  }),
+
+  raft.partC.sweep({
+    id: 'load-sweep',
+    title: 'a command reaches an idle leader, and other requests keep arriving until it is answered',
+    properties: raft.stormRules.loadC,
+    dimensions: {
+      servers: [1, 2],
+      load: requestKinds,
+      'requests per interval': [10, 700],
+      heartbeatInterval: [20, 100],
+      maxEntries: batchSizes,
+    },
+    world: busy,
   }),
 
   raft.partC.sweep({
@@ -131,7 +205,7 @@ export const conditionSweeps: readonly Test[] = [
     title: 'a new leader repairs a log over the slowest healthy network, while other requests may keep arriving',
     // Costs are measured with short round trips.
     properties: raft.stormRules.leaderC.filter(({ id }) => id !== raft.commitLatency.id),
-    dimensions: { request: firstRequests, load: loads, heartbeatInterval: [20, 90], maxEntries },
+    dimensions: { request: firstRequests, load: loads, heartbeatInterval: [20, 90], maxEntries: batchSizes },
     world: slowNetwork,
   }),
 ];

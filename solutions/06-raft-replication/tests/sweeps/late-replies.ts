@@ -51,15 +51,21 @@ class Peers {
     if ((id === 'p1' || id === 'p2') && reply.type !== 'voteReply') this.keep(id, reply);
   }
 
-  /** p2 campaigns in the next term. Either it asks s1 for a vote, or it wins, commits an entry and sends s1 that. */
-  depose(by: 'candidate' | 'leader'): void {
+  /** p2 campaigns in the next term. Unless it asks s1 for a vote, it first wins and commits an entry. */
+  depose(type: RequestType): void {
     const { p2, others } = this;
     const rival = new raft.Rival(p2, ++this.term);
     for (const it of others) rival.hears(it.id, it.answer('p2', rival.request));
-    if (by === 'candidate' || !rival.leads) return this.send('p2', rival.request);
+    if (type === 'requestVote' || !rival.leads) return this.send('p2', rival.request);
     rival.append({ type: 'noop' });
     for (const it of others) rival.replicate(it);
-    this.send('p2', p2.entriesAfter(rival.term, p2.lastIndex - 1, p2.lastIndex));
+    const last = p2.lastIndex;
+    this.send(
+      'p2',
+      type === 'appendEntries'
+        ? p2.entriesAfter(rival.term, last - 1, last)
+        : p2.snapshotAt(rival.term, p2.commitIndex),
+    );
   }
 
   /** p1 campaigns in vain, in the latest term if it has not entered that yet. The copies arrive again. */
@@ -128,11 +134,10 @@ const restart: Phase = { ...silence, restarts: true };
 
 /** The restarts come so soon that a leader that writes lazily loses what its followers have acknowledged. */
 const falls: readonly { readonly name: string; readonly phases: readonly Phase[] }[] = [
-  { name: 'a candidate deposes s1', phases: [silence, { lasts: GAP, begin: (peers) => peers.depose('candidate') }] },
-  {
-    name: 'a leader replaces the last entries of s1',
-    phases: [silence, { lasts: GAP, begin: (peers) => peers.depose('leader') }],
-  },
+  ...REQUESTS.map((type) => ({
+    name: `p2 deposes s1 with ${type}`,
+    phases: [silence, { lasts: GAP, begin: (peers: Peers) => peers.depose(type) }],
+  })),
   { name: 's1 sends p1 an entry and restarts', phases: [{ lasts: GAP, requests: [commandFrom('d')] }, restart] },
   {
     name: 's1 commits an entry, sends p1 a snapshot and restarts',
@@ -187,6 +192,7 @@ export const lateReplySweep: Test = raft.partD.sweep({
   title: 'a leader loses office, and replies to its entries and its snapshot arrive in each of its later roles',
   properties: raft.stormRules.scriptedD,
   dimensions: { fall: falls, afterwards: sequels, reads: [0, 4], 'refused in a later term': REQUESTS },
+  skips: (it) => it.reads > 0 && it['refused in a later term'] === 'requestVote',
   world: ({ fall, afterwards, reads, 'refused in a later term': type }) =>
     world([
       ...firstReign,

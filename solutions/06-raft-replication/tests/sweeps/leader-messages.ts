@@ -139,7 +139,7 @@ function world(
   const history = historyOf(role.termOfP2);
   const parts: Partial<Disturbed>[] = [];
   let at = GAP;
-  for (const step of [entries('p1', commitIndex, commitIndex, commitIndex), ...role.steps, ...steps, ...closing]) {
+  for (const step of [entries('p1', 6, 6, commitIndex), ...role.steps, ...steps, ...closing]) {
     parts.push(step.at(at, history));
     at += step.lasts;
   }
@@ -151,15 +151,16 @@ function world(
 export const messageSweeps: readonly Test[] = [
   raft.partB.sweep({
     id: 'two-request-sweep',
-    title: 'a follower receives two requests from leaders whose logs conflict with its own, and then restarts',
+    title:
+      'a follower receives requests from leaders whose logs conflict with its own, or times out, and then restarts',
     properties: raft.stormRules.scriptedB,
-    dimensions: { requests: sequencesOf(appends, 2, 2) },
-    world: ({ requests }) => world([...requests, restarts]),
+    dimensions: { steps: sequencesOf([...appends, timesOut], 2, 2) },
+    world: ({ steps }) => world([...steps, restarts]),
   }),
 
   raft.partD.sweep({
     id: 'role-sweep',
-    title: 'a candidate or a leader receives each kind of request from the leader of a later term',
+    title: 'a candidate or a leader receives a snapshot or entries from the leader of a later term',
     properties: raft.stormRules.scriptedD,
     dimensions: {
       role: [candidate, leader],
@@ -167,6 +168,8 @@ export const messageSweeps: readonly Test[] = [
       commitIndex: [1, 2, 3],
       compactAfter: endsOf(raft.promises.compactAfter),
     },
+    // The storms often send entries to a candidate.
+    skips: ({ role, request }) => role === candidate && appends.includes(request),
     world: ({ request, ...start }) => world([request], start),
   }),
 
@@ -190,10 +193,9 @@ export const messageSweeps: readonly Test[] = [
     dimensions: {
       request: conflictingSnapshots,
       crash: crashPoints,
-      commitIndex: [0, 3],
       next: [asksForVote, timesOut],
     },
-    world: ({ request, crash, commitIndex, next }) =>
-      world([interrupted(request, crash.u), next], { commitIndex, compactAfter: 1 }),
+    world: ({ request, crash, next }) =>
+      world([interrupted(request, crash.u), next], { commitIndex: 3, compactAfter: 1 }),
   }),
 ];

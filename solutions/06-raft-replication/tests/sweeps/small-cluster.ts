@@ -19,8 +19,16 @@ export type Asked = RequestPlan<raft.ClientRequest>;
 export const commandFrom = (client: string): raft.ClientRequest => raft.append(client, 1, `${client};`);
 export const readFrom = (client: string): raft.ClientRequest => raft.read(client, 1);
 
+export const requestKinds = [
+  { name: 'command', requestFrom: commandFrom },
+  { name: 'read', requestFrom: readFrom },
+];
+
 /** A leader may drop reads until it has committed an entry. */
 export const firstCommand = (at: number): Asked => ({ at, node: 's1', request: commandFrom('first') });
+
+/** A load gives up after this many requests, which is later than the deadline that it tests. */
+const LOAD_MAX = 1100;
 
 export interface Load {
   readonly name: string;
@@ -34,14 +42,14 @@ export interface SmallCluster {
   /** No client has more than one operation. */
   readonly requests: readonly Asked[];
   readonly parts?: readonly Partial<Disturbed>[];
-  /** After the last of `requests`, in ms. */
+  /** In ms. */
   readonly healAt: number;
   readonly up?: readonly NodeId[];
   /** In ms. Default: `DELAY`. */
   readonly delay?: number;
   /** Whether clients retry after healing, and look for the leader. Otherwise they ask s1, and only once. */
   readonly retries: boolean;
-  /** It begins with the first request, and goes on until all of `requests` are answered. */
+  /** It begins with the last of `requests`, and goes on until all of them are answered. */
   readonly load?: Load | null;
   /** The requests that follow healing. Default: a command from the latecomer, and then a read. */
   readonly closing?: readonly raft.ClientRequest[];
@@ -71,7 +79,8 @@ function clientsOf(setting: SmallCluster): Workload<Clients> {
   }
 
   function stream(state: Clients, { every, requestFrom }: Load) {
-    if (!requests.some(({ request }) => state.open.has(request.client))) return { state };
+    const isAnswered = !requests.some(({ request }) => state.open.has(request.client));
+    if (isAnswered || state.streamed === LOAD_MAX) return { state };
     // Nobody waits for it, because a new leader may drop a read.
     const request = requestFrom(`c${++state.streamed}`);
     return { state, requests: [ask(state, request)], wake: [{ after: every, key: 'load' }] };
@@ -92,7 +101,7 @@ function clientsOf(setting: SmallCluster): Workload<Clients> {
         streamed: 0,
       },
       requests: requests.map(({ at, node, request }) => ({ node, after: at, request, optional: true })),
-      wake: [{ after: healAt, key: 'healed' }, ...(load ? [{ after: requests[0]?.at ?? 0, key: 'load' }] : [])],
+      wake: [{ after: healAt, key: 'healed' }, ...(load ? [{ after: requests.at(-1)?.at ?? 0, key: 'load' }] : [])],
     }),
     onTime(state, key) {
       if (load && key === 'load') return stream(state, load);

@@ -4,7 +4,7 @@
  */
 import { conditions, crashOf, type Disturbed, filters, type PlannedWorld, stalled, type Test, times } from '#course';
 import * as raft from '#lab/06-raft-replication';
-import { type Asked, commandFrom, firstCommand, readFrom, smallCluster } from './small-cluster.ts';
+import { type Asked, commandFrom, firstCommand, readFrom, requestKinds, smallCluster } from './small-cluster.ts';
 
 const { cut, down, silent } = conditions;
 const { DELAY, INTERVAL } = raft;
@@ -50,11 +50,6 @@ const interludes: readonly Interlude[] = [
   },
 ];
 
-const kinds = [
-  { name: 'a command', from: commandFrom },
-  { name: 'a read', from: readFrom },
-];
-
 interface Stall {
   readonly setup: raft.Setup;
   readonly requests: readonly Asked[];
@@ -95,21 +90,21 @@ export const stallSweeps: readonly Test[] = [
     title: 'the messages for one request stall while servers restart or the leader changes',
     properties: raft.stormRules.C,
     dimensions: {
-      request: kinds,
+      request: requestKinds,
       stalled: hops,
       meanwhile: interludes,
-      next: kinds,
+      next: requestKinds,
     },
     world({ request, stalled: { hop, match }, meanwhile, next }) {
       const stall = stalled({ start: START, delay: DELAY, hop, match, for: meanwhile.lasts });
-      const requests = [{ at: START, node: 's1', request: request.from('ann') }];
+      const requests = [{ at: START, node: 's1', request: request.requestFrom('ann') }];
       return world({
         setup: {},
         requests,
         parts: [stall],
         from: stall.from,
         meanwhile,
-        next: next.from('cy'),
+        next: next.requestFrom('cy'),
       });
     },
   }),
@@ -121,7 +116,7 @@ export const stallSweeps: readonly Test[] = [
     dimensions: {
       stalled: ['installSnapshot', 'snapshotReply'],
       meanwhile: interludes,
-      next: kinds,
+      next: requestKinds,
       compactAfter: [1, 2],
     },
     world({ stalled: type, meanwhile, next, compactAfter }) {
@@ -132,7 +127,7 @@ export const stallSweeps: readonly Test[] = [
       const from = returns + 1.5 * INTERVAL;
       const hold = filters.holdUntil({ type, window: [returns, from] }, from + meanwhile.lasts);
       const parts = [down('s3').during(START - 1, returns), { filters: [hold] }];
-      return world({ setup: { compactAfter }, requests, parts, from, meanwhile, next: next.from('cy') });
+      return world({ setup: { compactAfter }, requests, parts, from, meanwhile, next: next.requestFrom('cy') });
     },
   }),
 ];
