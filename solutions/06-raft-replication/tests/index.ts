@@ -25,7 +25,8 @@ import { loadTests } from './storms/under-load.ts';
 import { conditionSweeps } from './sweeps/lasting-conditions.ts';
 import { lateReplySweep } from './sweeps/late-replies.ts';
 import { messageSweeps } from './sweeps/leader-messages.ts';
-import { stallSweeps } from './sweeps/stalls.ts';
+import { longLogSweep } from './sweeps/long-logs.ts';
+import { stallSweep } from './sweeps/stalls.ts';
 
 export const hiddenTests: readonly Test[] = [
   ...appendTests,
@@ -48,7 +49,8 @@ export const hiddenTests: readonly Test[] = [
   ...messageSweeps,
   lateReplySweep,
   ...conditionSweeps,
-  ...stallSweeps,
+  longLogSweep,
+  stallSweep,
   randomLogs,
   ...randomLoads,
 ];

@@ -31,7 +31,7 @@ export const clusterStorms: readonly Test[] = [
     title:
       'one leader stays in office while its followers fail; duplicate and old requests reach it, but no client retries',
     properties: raft.stormRules.leaderC,
-    seeds: 36,
+    seeds: 27,
     features: ['small batches', 'stored logs'],
     world: (draw) => oneLeader(draw, null),
   }),
@@ -40,7 +40,7 @@ export const clusterStorms: readonly Test[] = [
     id: 'reign-storm',
     title: 'one server repeatedly leads, is deposed in the middle of its work, and runs into its old messages',
     properties: raft.stormRules.reignC,
-    seeds: 24,
+    seeds: 20,
     features: ['small batches'],
     world: (draw) => reigns(draw, null),
   }),

@@ -1,12 +1,9 @@
 /** Sweeps in which s1 stays leader while one condition lasts. No client retries, so a dropped request shows. */
 import { type Condition, conditions, endsOf, type PlannedWorld, type Test, times } from '#course';
 import * as raft from '#lab/06-raft-replication';
-import { commandFrom, firstCommand, type Load, readFrom, requestKinds, smallCluster } from './small-cluster.ts';
+import { commandFrom, firstCommand, type Load, readFrom, requestKinds, smallCluster, wonAt } from './small-cluster.ts';
 
 const { cut, down, silent, slow } = conditions;
-
-/** When even a slow s1 has won, in ms. It may count ticks, and may defer its vote requests. */
-const wonAt = (timeout: number, interval: number, delay: number): number => timeout + 1.5 * interval + 3 * delay;
 
 /** The election timeout of s1 in the sweeps that vary the heartbeat interval, in ms. */
 const TIMEOUT = 800;
@@ -49,6 +46,9 @@ const outages: readonly Condition[] = [
 /** In ms. The longer one is just too short for s2 to time out. */
 const durations = [0.5 * raft.INTERVAL, 9 * raft.INTERVAL];
 
+const from = (start: number, requests: readonly raft.ClientRequest[]) =>
+  requests.map((request, i) => ({ at: start + i, node: 's1', request }));
+
 interface Outage {
   readonly setups: readonly raft.Setup[];
   readonly requests: readonly raft.ClientRequest[];
@@ -63,7 +63,7 @@ function outage({ setups, requests, condition, duration, later = [] }: Outage): 
   const healAt = START + duration;
   return smallCluster({
     nodes: raft.servers(setups),
-    requests: [firstCommand(WON), ...requests.map((request, i) => ({ at: START + 1 + i, node: 's1', request }))],
+    requests: [firstCommand(WON), ...from(START + 1, requests)],
     parts: [condition.during(START, healAt)],
     healAt,
     up: ['s1', 's2'],
@@ -83,6 +83,26 @@ const extremes = [
   { name: 'a minute with one command', duration: 60_000, requests: puts(1, 'w') },
   { name: '300 commands', duration: 4 * raft.INTERVAL, requests: puts(300, 'w') },
 ];
+
+/** s2 misses more entries than s1 may retain. Copies of its snapshot arrive after it has committed `later` more. */
+function copiedSnapshot(compactAfter: number, later: number): PlannedWorld {
+  const returns = START + raft.MOMENT;
+  const repaired = returns + 2 * raft.INTERVAL;
+  const copied = repaired + 2 * raft.INTERVAL;
+  const copy = { kind: 'duplicate', copies: 1, spread: 0, notBefore: copied } as const;
+  return smallCluster({
+    nodes: raft.servers(times(3, () => ({ compactAfter }))),
+    requests: [
+      firstCommand(WON),
+      ...from(START + 1, puts(2 * compactAfter + 1, 'w')),
+      ...from(repaired, puts(later, 'z')),
+    ],
+    parts: [down('s2').during(START, returns), { filters: [{ type: 'installSnapshot', then: copy }] }],
+    healAt: copied + raft.MOMENT,
+    up: ['s1', 's2'],
+    retries: false,
+  });
+}
 
 // ── The load never rests ────────────────────────────────────────────────────────────────────────────────────────────
 
@@ -124,7 +144,7 @@ const loads: readonly (Load | null)[] = [
 ];
 
 const firstRequests = [
-  { name: 'a new command', request: commandFrom('ann') },
+  { name: 'a new command with a large seq', request: raft.append('ann', raft.LARGE.counter + 1, 'a') },
   { name: 'a retry of the last command in the log', request: raft.append('old', 3, '3', 'k') },
 ];
 
@@ -184,6 +204,14 @@ export const conditionSweeps: readonly Test[] = [
       const setups = [ofLeader, ofFollower, ofLeader].map((compactAfter) => ({ compactAfter }));
       return outage({ setups, condition, requests: emptying, duration: 3 * raft.INTERVAL, later: puts(1, 'z') });
     },
+  }),
+
+  raft.partD.sweep({
+    id: 'snapshot-copy-sweep',
+    title: 'a follower catches up from a snapshot, and later a copy of that snapshot arrives',
+    properties: raft.stormRules.leaderD,
+    dimensions: { compactAfter: [2, 3, 4], 'commands in between': [0, 1, 2, 3] },
+    world: (it) => copiedSnapshot(it.compactAfter, it['commands in between']),
   }),
 
   raft.partC.sweep({

@@ -153,11 +153,14 @@ const falls: readonly { readonly name: string; readonly phases: readonly Phase[]
   },
 ];
 
-const sequels: readonly (Phase & { readonly name: string })[] = [
+type Sequel = Phase & { readonly name: string };
+
+const wins: Sequel = { name: 'it wins', lasts: CAMPAIGN, begin: (peers) => peers.listen(['p3', 'p4']) };
+const sequels: readonly Sequel[] = [
   { name: 'it stays a follower', lasts: 0 },
   { name: 'it campaigns in vain', lasts: CAMPAIGN },
   { name: 'it wins, but commits nothing', lasts: CAMPAIGN, begin: (peers) => peers.listen(['p4'], ['p3']) },
-  { name: 'it wins', lasts: CAMPAIGN, begin: (peers) => peers.listen(['p3', 'p4']) },
+  wins,
 ];
 
 function world(phases: readonly Phase[]): PlannedWorld {
@@ -191,8 +194,10 @@ export const lateReplySweep: Test = raft.partD.sweep({
   id: 'late-reply-sweep',
   title: 'a leader loses office, and replies to its entries and its snapshot arrive in each of its later roles',
   properties: raft.stormRules.scriptedD,
-  dimensions: { fall: falls, afterwards: sequels, reads: [0, 4], 'refused in a later term': REQUESTS },
-  skips: (it) => it.reads > 0 && it['refused in a later term'] === 'requestVote',
+  dimensions: { fall: falls, afterwards: sequels, reads: [0, 3, 4], 'refused in a later term': REQUESTS },
+  // The number of reads makes the new round lower than the old snapshot's, equal or higher. Only a leader has rounds.
+  skips: ({ reads, afterwards, 'refused in a later term': type }) =>
+    (reads > 0 && type !== 'installSnapshot') || (reads === 3 && afterwards !== wins),
   world: ({ fall, afterwards, reads, 'refused in a later term': type }) =>
     world([
       ...firstReign,

@@ -89,7 +89,12 @@ const appends = [
 const conflictingSnapshots = [4, 5, 8].map((last) => snapshot('p2', last));
 const snapshots = [...[1, 2, 3].map((last) => snapshot('p2', last)), ...conflictingSnapshots];
 
-const oldRequests = [entries('p1', 1, 4, 1), entries('p1', 8, 8, 3), ...[1, 2, 3].map((last) => snapshot('p1', last))];
+const oldRequests = [
+  entries('p1', 1, 4, 1),
+  entries('p1', 7, 8, 2),
+  entries('p1', 8, 8, 3),
+  ...[1, 2, 3].map((last) => snapshot('p1', last)),
+];
 
 /** In the end s1 must apply the log of p3, which reveals what the steps have done to its own. */
 const closing = [
@@ -113,7 +118,8 @@ const ahead: readonly Role[] = [
   { name: 'candidate in a later term', steps: [timesOut, timesOut], termOfP2: 3 },
 ];
 const leader: Role = { name: 'leader', steps: [timesOut], termOfP2: 4, wins: true };
-const candidate: Role = { name: 'candidate', steps: [timesOut], termOfP2: 4 };
+const rival: Role = { name: 'candidate in the same term', steps: [timesOut], termOfP2: 3 };
+const candidate: Role = { name: 'candidate in an earlier term', steps: [timesOut], termOfP2: 4 };
 
 /** p3 and p4 vote for s1 in term 3. */
 const voters = playedWorkload<null>({
@@ -160,16 +166,17 @@ export const messageSweeps: readonly Test[] = [
 
   raft.partD.sweep({
     id: 'role-sweep',
-    title: 'a candidate or a leader receives a snapshot or entries from the leader of a later term',
+    title: 'a candidate or a leader receives a snapshot or entries from another leader',
     properties: raft.stormRules.scriptedD,
     dimensions: {
-      role: [candidate, leader],
+      role: [rival, candidate, leader],
       request: [...snapshots, ...appends],
       commitIndex: [1, 2, 3],
       compactAfter: endsOf(raft.promises.compactAfter),
     },
     // The storms often send entries to a candidate.
-    skips: ({ role, request }) => role === candidate && appends.includes(request),
+    skips: ({ role, request, commitIndex }) =>
+      appends.includes(request) && (role === rival || (role === candidate && commitIndex !== 2)),
     world: ({ request, ...start }) => world([request], start),
   }),
 
@@ -180,7 +187,7 @@ export const messageSweeps: readonly Test[] = [
     dimensions: {
       role: [...ahead, leader],
       commitIndex: [0, 1, 2, 3],
-      compactAfter: endsOf(raft.promises.compactAfter),
+      compactAfter: [2, ...endsOf(raft.promises.compactAfter)],
     },
     world: (start) =>
       world([...oldRequests, ...(start.role === leader ? [asksForVote] : [...appends, ...snapshots])], start),

@@ -13,16 +13,20 @@ import * as raft from '#lab/06-raft-replication';
 
 const { endsWhen, workload } = typed<raft.ReplicationTypes>();
 
-export type Asked = RequestPlan<raft.ClientRequest>;
+type Asked = RequestPlan<raft.ClientRequest>;
 
 /** Each client appends its own name, so the last read shows every command that took effect, and how often. */
-export const commandFrom = (client: string): raft.ClientRequest => raft.append(client, 1, `${client};`);
+export const commandFrom = (client: string) =>
+  ({ type: 'command', client, seq: 1, op: { type: 'append', key: 'x', value: `${client};` } }) as const;
 export const readFrom = (client: string): raft.ClientRequest => raft.read(client, 1);
 
 export const requestKinds = [
   { name: 'command', requestFrom: commandFrom },
   { name: 'read', requestFrom: readFrom },
 ];
+
+/** When even a slow s1 has won, in ms. It may count ticks, and may defer its vote requests. */
+export const wonAt = (timeout: number, interval: number, delay: number): number => timeout + 1.5 * interval + 3 * delay;
 
 /** A leader may drop reads until it has committed an entry. */
 export const firstCommand = (at: number): Asked => ({ at, node: 's1', request: commandFrom('first') });

@@ -1,12 +1,12 @@
 /**
- * Sweeps in which a message stalls while something else happens. Just before it arrives, s1 is cut off and receives
+ * A sweep in which a message stalls while something else happens. Just before it arrives, s1 is cut off and receives
  * another request, so the old message is all that s1 has to go on.
  */
-import { conditions, crashOf, type Disturbed, filters, type PlannedWorld, stalled, type Test, times } from '#course';
+import { conditions, crashOf, type Disturbed, stalled, type Test, times } from '#course';
 import * as raft from '#lab/06-raft-replication';
-import { type Asked, commandFrom, firstCommand, readFrom, requestKinds, smallCluster } from './small-cluster.ts';
+import { commandFrom, firstCommand, requestKinds, smallCluster } from './small-cluster.ts';
 
-const { cut, down, silent } = conditions;
+const { cut, silent } = conditions;
 const { DELAY, INTERVAL } = raft;
 
 /**
@@ -50,84 +50,31 @@ const interludes: readonly Interlude[] = [
   },
 ];
 
-interface Stall {
-  readonly setup: raft.Setup;
-  readonly requests: readonly Asked[];
-  /** The faults that come before the interlude, which begins at `from`. */
-  readonly parts: readonly Partial<Disturbed>[];
-  readonly from: number;
-  readonly meanwhile: Interlude;
-  readonly next: raft.ClientRequest;
-}
-
-function world({ setup, requests, parts, from, meanwhile, next }: Stall): PlannedWorld {
-  const to = from + meanwhile.lasts;
-  const healAt = to + raft.MOMENT;
-  const { command: other } = meanwhile;
-  return smallCluster({
-    nodes: raft.servers(times(3, () => ({ ...timeouts, ...setup }))),
-    requests: [
-      firstCommand(ELECTION),
-      ...requests,
-      ...(other?.nodes.map((node) => ({ at: from + other.after, node, request: commandFrom('bob') })) ?? []),
-      { at: to - DELAY, node: 's1', request: next },
-    ],
-    parts: [yieldToS1(1), ...parts, ...meanwhile.parts(from), cut({ from: 's1' }).during(to - DELAY, healAt)],
-    healAt,
-    retries: true,
-  });
-}
-
 const hops = [
   { name: 'the request to s3', hop: 1, match: { to: 's3' } },
   { name: 'the requests to both followers', hop: 1, match: {} },
   { name: 'the replies of both followers', hop: 2, match: {} },
 ];
 
-export const stallSweeps: readonly Test[] = [
-  raft.partC.sweep({
-    id: 'stall-sweep',
-    title: 'the messages for one request stall while servers restart or the leader changes',
-    properties: raft.stormRules.C,
-    dimensions: {
-      request: requestKinds,
-      stalled: hops,
-      meanwhile: interludes,
-      next: requestKinds,
-    },
-    world({ request, stalled: { hop, match }, meanwhile, next }) {
-      const stall = stalled({ start: START, delay: DELAY, hop, match, for: meanwhile.lasts });
-      const requests = [{ at: START, node: 's1', request: request.requestFrom('ann') }];
-      return world({
-        setup: {},
-        requests,
-        parts: [stall],
-        from: stall.from,
-        meanwhile,
-        next: next.requestFrom('cy'),
-      });
-    },
-  }),
-
-  raft.partD.sweep({
-    id: 'snapshot-stall-sweep',
-    title: 'a snapshot or its reply stalls while servers restart or the leader changes',
-    properties: raft.stormRules.D,
-    dimensions: {
-      stalled: ['installSnapshot', 'snapshotReply'],
-      meanwhile: interludes,
-      next: requestKinds,
-      compactAfter: [1, 2],
-    },
-    world({ stalled: type, meanwhile, next, compactAfter }) {
-      // s3 misses more entries than s1 may retain. s1 notices that within a heartbeat of its return.
-      const missed = times(2 * compactAfter + 1, (i) => [commandFrom(`w${i + 1}`), readFrom(`r${i + 1}`)]).flat();
-      const requests = missed.map((request, i) => ({ at: START + i, node: 's1', request }));
-      const returns = START + raft.MOMENT;
-      const from = returns + 1.5 * INTERVAL;
-      const hold = filters.holdUntil({ type, window: [returns, from] }, from + meanwhile.lasts);
-      const parts = [down('s3').during(START - 1, returns), { filters: [hold] }];
-      return world({ setup: { compactAfter }, requests, parts, from, meanwhile, next: next.requestFrom('cy') });
-    },
-  }),
-];
+export const stallSweep: Test = raft.partC.sweep({
+  id: 'stall-sweep',
+  title: 'the messages for one request stall while servers restart or the leader changes',
+  properties: raft.stormRules.C,
+  dimensions: { request: requestKinds, stalled: hops, meanwhile: interludes, next: requestKinds },
+  world({ request, stalled: { hop, match }, meanwhile: { lasts, parts, command }, next }) {
+    const { from, to, ...stall } = stalled({ start: START, delay: DELAY, hop, match, for: lasts });
+    const healAt = to + raft.MOMENT;
+    return smallCluster({
+      nodes: raft.servers(times(3, () => timeouts)),
+      requests: [
+        firstCommand(ELECTION),
+        { at: START, node: 's1', request: request.requestFrom('ann') },
+        ...(command?.nodes.map((node) => ({ at: from + command.after, node, request: commandFrom('bob') })) ?? []),
+        { at: to - DELAY, node: 's1', request: next.requestFrom('cy') },
+      ],
+      parts: [yieldToS1(1), stall, ...parts(from), cut({ from: 's1' }).during(to - DELAY, healAt)],
+      healAt,
+      retries: true,
+    });
+  },
+});
