@@ -14,11 +14,13 @@ export const longLogSweep: Test = raft.partC.sweep({
   world({ clients, retries }) {
     const log = times(clients, (i) => ({ term: 1, command: raft.commandOf(commandFrom(`c${i + 1}`)) }));
     const keys = [['hardState', { currentTerm: 1, votedFor: null }]] as const;
+    const request = commandFrom(retries === 'the first' ? 'c1' : `c${clients}`);
     return smallCluster({
       nodes: raft.servers([{}]).map((node) => ({ ...node, storage: { keys, logs: [['log', 1, log]] } })),
-      requests: [{ at: WON, node: 's1', request: commandFrom(retries === 'the first' ? 'c1' : `c${clients}`) }],
+      requests: [{ at: WON, node: 's1', request }],
       healAt: WON,
-      closing: [readFrom('last')],
+      // The rules recognise a retry only if they have seen the request before.
+      closing: [request, readFrom('last')],
       retries: false,
     });
   },
