@@ -51,7 +51,7 @@ export interface SmallCluster {
   readonly up?: readonly NodeId[];
   /** In ms. Default: `DELAY`. */
   readonly delay?: number;
-  /** Whether clients retry after healing, and look for the leader. Otherwise they ask s1, and only once. */
+  /** Whether clients retry after healing, at every server. Otherwise they ask s1, and only once. */
   readonly retries: boolean;
   /** It begins with the last of `requests`, and goes on until all of them are answered. */
   readonly load?: Load | null;
@@ -65,21 +65,23 @@ interface Clients {
   /** The requests that end the run. Each is sent once nobody is waiting. */
   readonly closing: raft.ClientRequest[];
   isHealed: boolean;
-  /** The server that they take for the leader. */
-  target: NodeId;
   /** How many requests the load has made. */
   streamed: number;
 }
 
 function clientsOf(setting: SmallCluster): Workload<Clients> {
   const { nodes, requests, healAt, retries, load, closing = [commandFrom(raft.LATECOMER), readFrom('last')] } = setting;
-  const ask = ({ target }: Clients, request: raft.ClientRequest) => ({ node: target, after: 0, request });
+  // A client that asked one server at a time might wait for one that a shrunk run has left out.
+  const targets = retries ? nodes.map(({ id }) => id) : ['s1'];
+  const ask = (request: raft.ClientRequest) => targets.map((node) => ({ node, after: 0, request }));
+  /** A client gives up if its request is left out, so that must be its only one. */
+  const isOnly = ({ client }: raft.ClientRequest) => requests.filter((it) => it.request.client === client).length === 1;
 
   function goOn(state: Clients) {
     const request = state.isHealed && state.open.size === 0 ? state.closing.shift() : undefined;
     if (request === undefined) return { state };
     state.open.set(request.client, request);
-    return { state, requests: [ask(state, request)] };
+    return { state, requests: ask(request) };
   }
 
   function stream(state: Clients, { every, requestFrom }: Load) {
@@ -87,7 +89,7 @@ function clientsOf(setting: SmallCluster): Workload<Clients> {
     if (isAnswered || state.streamed === LOAD_MAX) return { state };
     // Nobody waits for it, because a new leader may drop a read.
     const request = requestFrom(`c${++state.streamed}`);
-    return { state, requests: [ask(state, request)], wake: [{ after: every, key: 'load' }] };
+    return { state, requests: ask(request), wake: [{ after: every, key: 'load' }] };
   }
 
   function finish(state: Clients, { client }: { client: string }) {
@@ -101,10 +103,9 @@ function clientsOf(setting: SmallCluster): Workload<Clients> {
         open: new Map(requests.map(({ request }) => [request.client, request])),
         closing: [...closing],
         isHealed: false,
-        target: 's1',
         streamed: 0,
       },
-      requests: requests.map(({ at, node, request }) => ({ node, after: at, request, optional: true })),
+      requests: requests.map(({ at, node, request }) => ({ node, after: at, request, optional: isOnly(request) })),
       wake: [{ after: healAt, key: 'healed' }, ...(load ? [{ after: requests.at(-1)?.at ?? 0, key: 'load' }] : [])],
     }),
     onTime(state, key) {
@@ -112,17 +113,10 @@ function clientsOf(setting: SmallCluster): Workload<Clients> {
       state.isHealed = true;
       if (!retries) return goOn(state);
       goOn(state);
-      const again = [...state.open.values()].map((request) => ask(state, request));
+      const again = [...state.open.values()].flatMap(ask);
       return { state, requests: again, wake: [{ after: raft.INTERVAL, key: 'healed' }] };
     },
-    onOutput(state, node, output) {
-      if (output.type === 'reply') return finish(state, output);
-      if (output.type === 'notLeader' && retries && node === state.target) {
-        const next = nodes[(nodes.findIndex(({ id }) => id === node) + 1) % nodes.length] as NodePlan; // in the list
-        state.target = output.leader ?? next.id;
-      }
-      return { state };
-    },
+    onOutput: (state, _, output) => (output.type === 'reply' ? finish(state, output) : { state }),
     /** A shrunk run must not wait for its reply. */
     onLeftOut: (state, { request }) => finish(state, request),
   });
