@@ -150,7 +150,8 @@ function world(
     at += step.lasts;
   }
   const nodes = withFourPlayed({ term: 2, log: OLD_LOG.slice(0, 6), compactAfter });
-  const plan = disturbed({ nodes, network: { delay: raft.DELAY }, until: at }, ...parts);
+  // On other links, a leader that forgoes batches would send only the first entry of each.
+  const plan = disturbed({ nodes, network: { delay: raft.DELAY, fifo: true }, until: at }, ...parts);
   return { plan, ...(role.wins && { workload: voters }) };
 }
 
