@@ -176,11 +176,18 @@ export const conditionSweeps: readonly Test[] = [
     id: 'outage-sweep',
     title: 'requests arrive while a follower is away or slow, and afterwards the leader needs that follower',
     properties: [...raft.stormRules.leaderC, raft.fullMajorityCommits, raft.fullMajorityReads],
-    dimensions: { servers: [2, 3], requests: bursts, condition: outages, duration: durations, maxEntries: batchSizes },
-    skips: (it) => it.requests !== mixture && (it.maxEntries === 1 || it.duration < raft.INTERVAL),
+    dimensions: {
+      servers: [2, 3],
+      requests: bursts,
+      condition: outages,
+      'duration in ms': durations,
+      maxEntries: batchSizes,
+    },
+    skips: (it) => it.requests !== mixture && (it.maxEntries === 1 || it['duration in ms'] < raft.INTERVAL),
     world: (it) =>
       outage({
         ...it,
+        duration: it['duration in ms'],
         requests: it.requests.requests,
         setups: times(it.servers, () => ({ maxEntries: it.maxEntries })),
       }),
@@ -190,14 +197,14 @@ export const conditionSweeps: readonly Test[] = [
     id: 'long-outage-sweep',
     title: 'a follower is away for a long time or for many commands, and then a client retries an early command',
     properties: raft.stormRules.loadC,
-    dimensions: { condition: [down('s2'), cut({ from: 's2' })], lasts: extremes },
-    world: ({ condition, lasts }) =>
-      outage({ ...lasts, condition, setups: [{}, {}, {}], later: [commandFrom('first')] }),
+    dimensions: { condition: [down('s2'), cut({ from: 's2' })], 'length of the outage': extremes },
+    world: ({ condition, 'length of the outage': extreme }) =>
+      outage({ ...extreme, condition, setups: [{}, {}, {}], later: [commandFrom('first')] }),
   }),
 
   raft.partD.sweep({
     id: 'snapshot-outage-sweep',
-    title: 'a leader, its follower or both compact their logs while that follower is away or slow',
+    title: 'a follower is away or slow, and it and its leader each take snapshots often or rarely',
     properties: raft.stormRules.leaderD,
     dimensions: { condition: outages, 'compactAfter of s1': compactions, 'compactAfter of s2': compactions },
     world({ condition, 'compactAfter of s1': ofLeader, 'compactAfter of s2': ofFollower }) {

@@ -135,7 +135,7 @@ const restart: Phase = { ...silence, restarts: true };
 /** The restarts come so soon that a leader that writes lazily loses what its followers have acknowledged. */
 const falls: readonly { readonly name: string; readonly phases: readonly Phase[] }[] = [
   ...REQUESTS.map((type) => ({
-    name: `p2 deposes s1 with ${type}`,
+    name: `p2 deposes s1 with its ${type}`,
     phases: [silence, { lasts: GAP, begin: (peers: Peers) => peers.depose(type) }],
   })),
   { name: 's1 sends p1 an entry and restarts', phases: [{ lasts: GAP, requests: [commandFrom('d')] }, restart] },
@@ -194,11 +194,16 @@ export const lateReplySweep: Test = raft.partD.sweep({
   id: 'late-reply-sweep',
   title: 'a leader loses office, and replies to its entries and its snapshot arrive in each of its later roles',
   properties: raft.stormRules.scriptedD,
-  dimensions: { fall: falls, afterwards: sequels, reads: [0, 3, 4], 'refused in a later term': REQUESTS },
+  dimensions: {
+    'loss of office': falls,
+    afterwards: sequels,
+    'later reads': [0, 3, 4],
+    'refused in a later term': REQUESTS,
+  },
   // The number of reads makes the new round lower than the old snapshot's, equal or higher. Only a leader has rounds.
-  skips: ({ reads, afterwards, 'refused in a later term': type }) =>
+  skips: ({ 'later reads': reads, afterwards, 'refused in a later term': type }) =>
     (reads > 0 && type !== 'installSnapshot') || (reads === 3 && afterwards !== wins),
-  world: ({ fall, afterwards, reads, 'refused in a later term': type }) =>
+  world: ({ 'loss of office': fall, afterwards, 'later reads': reads, 'refused in a later term': type }) =>
     world([
       ...firstReign,
       ...fall.phases,

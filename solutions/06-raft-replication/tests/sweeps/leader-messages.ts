@@ -3,7 +3,7 @@
  * of them, so every sequence is legal. The history:
  *
  * - p1 leads term 2. It knows that index 3 is committed, and its own entries reach only s1.
- * - s1 may campaign in term 3, and may win, but no server stores an entry of that term.
+ * - s1 may campaign from term 3 on, and may win term 3, but its entries reach no other server.
  * - p2 leads term 3 or 4, with the votes of p3 and p4. It has one more entry of term 1, and commits that and its own
  *   entries with p1 and p3.
  * - p3 leads the next term. Then p4, which is behind, campaigns in vain, and some terms later p3 leads again.
@@ -96,7 +96,7 @@ const oldRequests = [
   ...[1, 2, 3].map((last) => snapshot('p1', last)),
 ];
 
-/** In the end s1 must apply the log of p3, which reveals what the steps have done to its own. */
+/** In the end p3 sends its log and commits it, which reveals what the steps have done to that of s1. */
 const closing = [
   sends('p3', 'repairs the log', ({ last }) => last.append(2, 9, 9)),
   sends('p3', 'sends one more entry', ({ last }) => last.append(8, 10, 10)),
@@ -196,7 +196,7 @@ export const messageSweeps: readonly Test[] = [
 
   raft.partD.sweep({
     id: 'install-sweep',
-    title: 'a follower crashes at each point of installing a snapshot',
+    title: 'a follower crashes before, while or after it installs a snapshot',
     properties: raft.stormRules.scriptedD,
     dimensions: {
       request: conflictingSnapshots,

@@ -10,11 +10,11 @@ export const longLogSweep: Test = raft.partC.sweep({
   title: 'a lone server boots with a command from each of its clients, and one of them retries',
   // No client in the run asked for the stored commands, so there is no complete history.
   properties: raft.stormRules.loadC,
-  dimensions: { clients: [2, raft.LARGE.entries], retries: ['the first', 'the last'] },
-  world({ clients, retries }) {
+  dimensions: { clients: [2, raft.LARGE.entries], 'retrying client': ['the first', 'the last'] },
+  world({ clients, 'retrying client': retrying }) {
     const log = times(clients, (i) => ({ term: 1, command: raft.commandOf(commandFrom(`c${i + 1}`)) }));
     const keys = [['hardState', { currentTerm: 1, votedFor: null }]] as const;
-    const request = commandFrom(retries === 'the first' ? 'c1' : `c${clients}`);
+    const request = commandFrom(retrying === 'the first' ? 'c1' : `c${clients}`);
     return smallCluster({
       nodes: raft.servers([{}]).map((node) => ({ ...node, storage: { keys, logs: [['log', 1, log]] } })),
       requests: [{ at: WON, node: 's1', request }],

@@ -60,8 +60,8 @@ export const stallSweep: Test = raft.partC.sweep({
   id: 'stall-sweep',
   title: 'the messages for one request stall while servers restart or the leader changes',
   properties: raft.stormRules.C,
-  dimensions: { request: requestKinds, stalled: hops, meanwhile: interludes, next: requestKinds },
-  world({ request, stalled: { hop, match }, meanwhile: { lasts, parts, command }, next }) {
+  dimensions: { request: requestKinds, stalled: hops, meanwhile: interludes, 'next request': requestKinds },
+  world({ request, stalled: { hop, match }, meanwhile: { lasts, parts, command }, 'next request': next }) {
     const { from, to, ...stall } = stalled({ start: START, delay: DELAY, hop, match, for: lasts });
     const healAt = to + raft.MOMENT;
     return smallCluster({
