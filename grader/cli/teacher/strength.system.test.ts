@@ -116,3 +116,11 @@ test.each([
   expect(code).toBe(2);
   expect(printed).toContain(words);
 });
+
+test('--cells needs a lab that declares them, and grades nothing', async () => {
+  const { code, printed, graded } = await strength(strengthCourse(), '--cells');
+  expect(printed.replace(/\s+/g, ' ')).toContain(
+    'declares no cells, because it has no solutions/03-tiny/tests/cells.ts',
+  );
+  expect([code, graded]).toEqual([2, 0]);
+});

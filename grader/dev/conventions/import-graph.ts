@@ -28,7 +28,7 @@ const isBarrel = (file: string): boolean => /^grader\/(?!contract\/).*\/index\.t
 
 /** The files of a lab that the grader or Vitest finds by their names. */
 const isLabEntry = (file: string): boolean =>
-  /\/tests\/(index|etcd\/index|cluster|exam|exam-worlds|picture|playground|stage|steps\/index)\.ts$/.test(file) ||
+  /\/tests\/(index|etcd\/index|cells|cluster|exam|exam-worlds|picture|playground|stage|steps\/index)\.ts$/.test(file) ||
   /\/tests\/flawed\/[^/]+\.ts$/.test(file) ||
   /\/(public\.suite|domain|lab\.test)\.ts$/.test(file);
 

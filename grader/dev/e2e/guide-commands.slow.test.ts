@@ -389,6 +389,7 @@ describe('a teacher', () => {
     await run('npx lockstep grade 20 --variant passes-all', VIOLATION);
     await startAndStop('npx lockstep play 20', ADDRESS);
     await run('npx lockstep strength 20', /^0 .*mutants/);
+    await run('npx lockstep strength 05 --cells', /^0 .*cells: \d+ in all/);
     await run('npx lockstep check 00');
     await run('npx lockstep check --update');
   });

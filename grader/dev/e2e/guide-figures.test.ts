@@ -96,7 +96,7 @@ const figures: Record<string, Record<string, number>> = {
     'after # events': constant('engine/simulator/plan', 'eventsMax'),
     'least # times the messages': constant('teacher/check/check-correct', 'solution'),
     'and # times those': constant('teacher/check/check-correct', 'alternative'),
-    'catch # % of these': constant('teacher/check/check-reach', 'ESCAPES_CAUGHT_MIN'),
+    'catch # % of these': constant('teacher/check/check-luck', 'ESCAPES_CAUGHT_MIN'),
     'exceed # points': constant('teacher/check/strength/variant-statistics', 'medianMax'),
     'over at least # runs': constant('teacher/check/check-correct', 'runs'),
     'within # states': constant('teacher/check/flaws', 'states'),

@@ -3,7 +3,7 @@
  * correct program and a wrong one differ only in a situation that no test reaches. So a lab lists the situations.
  *
  * A *cell* is a message type, the receiver's role, and how the message's fields compare with the receiver's state.
- * A lab declares its cells in `solutions/LAB/evidence/cells.ts`, and `strength` counts the runs that reach each.
+ * A lab declares its cells in `solutions/LAB/tests/cells.ts`, and `strength` counts the runs that reach each.
  */
 import type { NodeId } from '#contract';
 import type { Store } from '../../engine/simulator/store.ts';

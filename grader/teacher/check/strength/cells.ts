@@ -18,7 +18,7 @@ import { importFromCourse } from '../../../grading/loader/course-modules.ts';
 /** With seven runs expected, one student in a thousand gets none (e⁻⁷). */
 export const RUNS_MIN = 7;
 
-export const cellsFile = (lab: string): string => `solutions/${lab}/evidence/cells.ts`;
+export const cellsFile = (lab: string): string => `solutions/${lab}/tests/cells.ts`;
 
 export interface Cell {
   /** "vote to server: role follower, term lower" */

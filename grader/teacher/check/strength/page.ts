@@ -54,7 +54,8 @@ ${prose(`Seeds per storm: ${count(seeds.passing)} for the solution and the alter
 ${fullSeeds(seeds.full)} for the variants. A mutant first gets ${count(seeds.quick)} seeds, ${count(QUICK.states)} states
 per model check and ${plural(QUICK.runs, 'run')} per sweep or statistical test. If it survives, it is graded like a
 variant, with each model check’s own bound. Only the tests that use a changed file are run. A program is killed if it
-loses points. The kill is credited to the tests that find an error or, if none does, to those that are inconclusive.`)}`;
+loses points. The kill is credited to the tests that find an error or, if none does, to those that are
+inconclusive.`)}`;
 
 const fullSeeds = (full: number | undefined): string => (full === undefined ? 'each storm’s default' : count(full));
 
@@ -159,7 +160,7 @@ function cells(coverage: CellCoverage): string {
   const problems = coverage.problems.map((problem) => prose(problem, '- ')).join('\n');
   return [
     '## Cells',
-    prose(`The cells are declared in [cells.ts](cells.ts), with the reason for each that is impossible. There are
+    prose(`The cells are declared in [cells.ts](../tests/cells.ts), with the reason for each that is impossible. There are
       ${coverageText(coverage)}. This is how often the storms and sweeps reach the possible ones with each program:`),
     table(heads, rows),
     ...(problems === '' ? [] : [`To fix:\n\n${problems}`]),

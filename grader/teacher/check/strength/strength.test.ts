@@ -309,3 +309,21 @@ test('the table starts with the first blind trial, and says what was never measu
     'must have the form "First blind trial: N of N wrong',
   );
 });
+
+test('the page lists the variants that only scenarios catch, and the cells that each program reaches', async () => {
+  const programs = await soundPrograms();
+  const tests = programs.tests.map((it) => (it.id === 'safe-law' ? { ...it, kind: 'scenario' } : it)) as Test[];
+  const statistics = statisticsOf({ ...programs, tests }, (await run(programs)).results, 1000);
+  const cells = ['often', 'rarely', 'never'].map((name) => ({ name, because: undefined }));
+  const reached = new Map([
+    ['often', { runs: 7, first: '' }],
+    ['rarely', { runs: 6, first: '' }],
+  ]);
+  const page = renderPage(statistics, measured, {
+    cells,
+    programs: [{ label: 'solution', reached }],
+    problems: ['Fix.'],
+  });
+  expect(page).toContain('## Variants that only scenarios catch: 1\n\nno-lower-bound.');
+  expect(page).toContain('| solution | 1 | 1 | 1 |\n\nTo fix:\n\n- Fix.');
+});

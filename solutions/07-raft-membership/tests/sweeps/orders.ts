@@ -23,7 +23,7 @@ export const reconfigure = (voters: string): Order => ({
   withId: (id) => raft.reconfigure(id, voters),
 });
 
-/** A command and a read for s1. `name` is used once in a run, so that no other command can hide the loss of this one. */
+/** A command and a read for s1. `name` is used once in a run, so that no other command can hide this one's loss. */
 export const clientsAt = (at: number, name: string): RequestPlan<raft.MembershipRequest>[] => [
   { at, node: 's1', request: raft.put(`writer-${name}`, 1, name, name) },
   { at, node: 's1', request: raft.read(`reader-${name}`, 1, name) },

@@ -31,7 +31,7 @@ const term: Of = compared((message, { status }) => [message.term, status.term]);
 const place: Of = { values: PLACES, of: (_, { node, status }) => placeIn(status.configuration, node) };
 const sender: Of = { values: PLACES, of: (_, { from, status }) => placeIn(status.configuration, from) };
 
-/** The role together with the place. No change turns a voter into a learner, so an outsider that stands is no member. */
+/** The role and the place. No change turns a voter into a learner, so an outsider that stands is no member. */
 const standing: Of = {
   values: [...PLACES, 'candidate', 'leaving candidate', 'leader', 'leaving leader'],
   of(_, { node, status: { role, configuration } }) {
