@@ -19,8 +19,8 @@ import { whileItLasts, withAnswers } from './rules.ts';
 
 const { endsWhen, workload } = typed<raft.MembershipTypes>();
 
-/** The election timeout of s1, in ms. It outlasts a change, so that s1 stays in office even without a quorum. */
-const TIMEOUT = 20 * raft.INTERVAL;
+/** The election timeout of s1, in ms. It outlasts a removal, so that s1 stays in office even without a quorum. */
+const TIMEOUT = 10 * raft.INTERVAL;
 
 /** By then s1 must have answered its first command, or it is never asked. In ms. */
 const IN_OFFICE = TIMEOUT + 2.5 * raft.INTERVAL;
@@ -42,6 +42,8 @@ function isOwed({ voters, request: order, down }: Case): boolean {
   const request = order.withId(1);
   const next = request.type === 'transfer' ? null : raft.resultOf(request, present);
   if (next === null || !raft.isMember(present, down)) return false;
+  // A promotion may take longer than the timeout, and a leader without a quorum may step down meanwhile.
+  if (request.type === 'promote' && !raft.isQuorum(present, (id) => id !== down)) return false;
   return raft.isQuorum(next, (id) => id !== down) && !(down === 's4' && raft.isVoter(next, down));
 }
 
