@@ -224,7 +224,7 @@ export const loadTests: readonly Test[] = [
     id: 'snapshot-load-storm',
     title: 'a leader compacts a long log while followers are away, and requests never stop arriving',
     properties: raft.stormRules.loadD,
-    seeds: 15,
+    seeds: 20,
     features: [...features, 'snapshots'],
     world: (draw, has) => underLoad(draw, has, true),
   }),

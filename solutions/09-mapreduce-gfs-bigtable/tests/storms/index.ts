@@ -13,7 +13,7 @@ const largeJobs = lab.jobStorm({ id: 'large-jobs', focus: 'large', seeds: 20 });
 const replicas = lab.gfsStorm({ id: 'replicas', focus: 'replicas', seeds: 50 });
 const repairs = lab.gfsStorm({ id: 'repairs', focus: 'repairs', seeds: 50 });
 const takeovers = lab.tabletStorm({ id: 'more-takeovers', focus: 'takeovers', seeds: 54 });
-const crashes = lab.tabletStorm({ id: 'crashes', focus: 'crashes', seeds: 40 });
+const crashes = lab.tabletStorm({ id: 'crashes', focus: 'crashes', seeds: 60 });
 const splits = lab.tabletStorm({ id: 'more-splits', focus: 'splits', seeds: 40 });
 
 /**
