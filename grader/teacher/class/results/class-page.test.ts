@@ -193,7 +193,7 @@ describe('nothing on the page says whose program it is', () => {
     expect(fieldsWith('Zebedee')).toBe('property rule source lecture spec played isUntimed caveat needed');
     expect(fieldsWith('anon1')).toBe('because cause drawing pictures earlier');
     expect(fieldsWith(null)).toBe(
-      'where seed shrunk violation isWalk focus stage call diagnosis violatedStep transcript',
+      'where seed shrunk violation isWalk sweepCase focus stage call diagnosis violatedStep transcript',
     );
   });
 
