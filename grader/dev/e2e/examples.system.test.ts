@@ -49,7 +49,8 @@ test('the plan for 70 hours has the figures of a lab that it does not assign', {
 const surroundings = `
 import { causeOf, type Draw, drawFaults, type FailingRun, type Fault, type FaultProfile } from '#course';
 import { type LikelyCauses, Overdue, type Protocol, roleOf, testsOf, Type, typed, type TypesOf } from '#course';
-import { Violation, violationKind } from '#course';
+import { Violation, violationKind, type WorldPlan } from '#course';
+import { cellsOf, compared, conditions, disturbed, endsOf, sequencesOf, whether } from '#course';
 import { properties, protocol as ring } from '#lab/20-name';
 import { Message, type Options } from '../messages.ts';
 const node = 'p1';
@@ -62,6 +63,13 @@ type Sent = { type: 'clone' } | { type: 'refused' };
 const { liberty, whereMessage } = typed<Omit<TypesOf<typeof ring>, 'message'> & { message: Sent }>();
 type Run = FailingRun<Omit<TypesOf<typeof ring>, 'message'> & { message: { type: 'vote'; granted: boolean } }>;
 const ofInteroperable = properties[0]!;
+const { sweep } = testsOf('A', ring);
+const START = 100;
+const promises = { batchSize: { from: 1, to: 64 } };
+declare function calmPlan(requests: readonly string[], batchSize: number, duration: number): WorldPlan;
+type Vote = { type: 'vote'; term: number; granted: boolean };
+type Status = { role: string; term: number };
+type Types = Omit<TypesOf<typeof ring>, 'message' | 'status'> & { message: Vote; status: Status };
 `;
 
 test('the code in the reference compiles and runs in a new lab', { timeout: 600_000 }, async () => {
@@ -76,8 +84,10 @@ test('the code in the reference compiles and runs in a new lab', { timeout: 600_
     cause,
     world,
     trigger,
+    sweep,
     hidden = '',
     liberty,
+    cells,
     picture = '',
     stage = '',
     ...untested
@@ -86,7 +96,7 @@ test('the code in the reference compiles and runs in a new lab', { timeout: 600_
 
   const tests = 'labs/20-name/tests';
   const passages = new Map(
-    [protocol, violation, overdue, cause, world, trigger, liberty].map((code, i) => [
+    [protocol, violation, overdue, cause, world, trigger, sweep, liberty, cells].map((code, i) => [
       `${tests}/passage-${i}.ts`,
       surroundings + code,
     ]),

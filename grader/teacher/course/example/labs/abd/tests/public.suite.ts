@@ -93,5 +93,5 @@ export const publicTests = [
     workload: registerClients([[{ type: 'write', node: 'r1' }], [{ type: 'read', node: 'r2' }]]),
     properties: [atomic],
   }),
-  storm({ id: 'faults', title: 'reads and writes under faults', seeds: 100, world, properties: [atomic, answered] }),
+  storm({ id: 'faults', title: 'reads and writes under faults', seeds: 200, world, properties: [atomic, answered] }),
 ];
