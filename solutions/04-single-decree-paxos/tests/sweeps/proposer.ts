@@ -90,7 +90,8 @@ const reportOf = (n: number, age: number, value: string | null) => (value === nu
 function reportsWorld(values: readonly (string | null)[], ages: readonly number[]): PlannedWorld {
   const { plan, ...rest } = paxos.withReplies({ proposers: 1, scripted: 3, acceptors: 5 }, CALM, (acceptor, asked) => {
     const nth = acceptors.indexOf(acceptor);
-    const [value, age] = [values[nth], ages[nth]];
+    const value = values[nth];
+    const age = ages[nth];
     if (value === undefined || age === undefined || asked.n <= ages.length) return undefined;
     return paxos.agreement(asked, reportOf(asked.n, age, value));
   });

@@ -77,7 +77,8 @@ const sizesOf = (memtableSize: number, tablesMax: number) => ({
   options: { memtableSize, tablesMax },
 });
 
-const [shortLease, longLease] = [leaseAt('from'), leaseAt('to')];
+const shortLease = leaseAt('from');
+const longLease = leaseAt('to');
 const smallMemtable = sizesOf(promises.memtableSize.from, promises.tablesMax.to);
 const largeMemtable = sizesOf(promises.memtableSize.to, promises.tablesMax.from);
 

@@ -21,7 +21,9 @@ import {
 const { append, DEADLINE, PERIOD } = store;
 
 /** A few retries, enough for a client to give up, and longer than any deadline. */
-const [SHORT, LONG, VERY_LONG] = [3, 25, DEADLINE + 20];
+const SHORT = 3;
+const LONG = 25;
+const VERY_LONG = DEADLINE + 20;
 
 const slowOwner = conditions.slow('g2', 1.5 * PERIOD);
 

@@ -40,7 +40,8 @@ function stalledDuring(operation: Step, hop: number, fate: Fate, meanwhile: read
 const failoverInTransit = (shard: string): Step => ({
   name: `shard ${shard} is asked to move to g3 and back, and all groups fail over before it gets there`,
   plan(timeline) {
-    const [owner, start] = [timeline.ownerOf(shard), timeline.time];
+    const owner = timeline.ownerOf(shard);
+    const start = timeline.time;
     perform(timeline, moves(shard, 'g3'), failover);
     timeline.cut({ to: 'g3' }, 'lost', start);
     timeline.time += 2;
@@ -161,7 +162,8 @@ const unconfirmedMoves = D.tests.sweep({
     const journey = ['g3', ...it['it moves on to']];
     movesThrough(timeline, journey.slice(0, -1));
 
-    const [from, to] = [timeline.ownerOf('a'), journey.at(-1) ?? ''];
+    const from = timeline.ownerOf('a');
+    const to = journey.at(-1) ?? '';
     const lastMove = timeline.time;
     timeline.startMove('a', to, it['the last operator']);
     timeline.time += 0.2;
