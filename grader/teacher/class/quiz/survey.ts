@@ -38,8 +38,9 @@ export function surveyOf(job: SurveyJob, suite: Suite, runner: GuestRunner): Sur
     return { test, run, events, fails, own: own.map(({ plan }) => plan), coverage, calmLength };
   };
   for (const part of manifest.parts.filter(({ id }) => parts?.includes(id) ?? true)) {
+    // By id, so that a new test does not change which of the others are sampled.
     const tests = draw
-      .shuffle(testsAndChecks(suite), 'tests')
+      .shuffleBy(testsAndChecks(suite), ({ id }) => ['tests', id])
       .filter((test) => test.part === part.id && filesOf(test).every((file) => program.files.includes(file)))
       .map((test) => withoutRemarks(test, manifest));
     const scenarios = tests
