@@ -39,12 +39,15 @@ export function expectConflict(
   }
   // The second does not fit anywhere among operations that are legal without it …
   expect(isLegal([...order, second])).toBe(false);
+  const open = [...history.keys()].filter((it) => at(it).asked <= now && !known(it).answer && !order.includes(it));
+  const fitsWithout = (place: number) => isLegal([...order, ...open, second].filter((it) => it !== place));
   if (because.startsWith('No order explains both')) {
-    // … but it does without the first,
-    expect(isLegal([...order.filter((it) => it !== first), second])).toBe(true);
+    // … but it does without the first, perhaps with the help of operations that have no answer,
+    expect(fitsWithout(first)).toBe(true);
     return;
   }
-  // … or it contradicts the state just after the first, which is the initial state if there is no first.
+  // … or no single one is to blame, and it contradicts the state just after the first, or the initial state.
+  expect(order.filter(fitsWithout)).toEqual([]);
   let state: unknown = model.init;
   for (const { input, answer } of order.slice(0, order.indexOf(first) + 1).map(known))
     state = model.step(state, input, answer?.output);

@@ -54,6 +54,17 @@ test('a get that mixes two instants is shown with both cells, and no others', ()
   });
 });
 
+test('a delete without an answer that takes effect too late: the two gets conflict, and the put between does not', () => {
+  const history = historyOf([
+    [put('a', 'v1'), 0, 1],
+    [remove, 2, null],
+    [put('b', 'v2'), 3, 1],
+    [get({ a: 'v1', b: 'v2' }), 5, 1],
+    [get({ b: 'v2' }), 7, 1],
+  ]);
+  expect(checkLinearizable(history, rowModel())).toMatchObject({ first: 3, second: 4 });
+});
+
 test('a refused put is shown with the get that has seen it', () => {
   const history = historyOf([
     [[put('a', 'v1')[0], 'refused'], 0, 9],

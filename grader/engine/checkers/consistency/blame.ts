@@ -76,7 +76,7 @@ export function blameInTime(
   const deadEnds = (ends.kind === 'illegal' ? ends.deadEnds : []).filter(
     ({ order }) => order.filter((it) => earlier.has(it)).length === earlier.size,
   );
-  if (deadEnds.length > 0) return blame(history, cut.history, model, options, deadEnds, [second]);
+  if (deadEnds.length > 0) return blame(history, cut, model, options, deadEnds, [second]);
 
   const before = cutAfter(history, places, answered, high - 1).history;
   const others = cut.places.filter((it) => it !== second);
@@ -87,7 +87,7 @@ export function blameInTime(
   }
   const order = withoutIt.kind === 'ok' ? withoutIt.order : [];
   const deadEnd = { order, state: stateAfter(before, model, order), blocked: [second] };
-  return blame(history, cut.history, model, options, [deadEnd], [second]);
+  return blame(history, cut, model, options, [deadEnd], [second]);
 }
 
 /**
@@ -118,7 +118,7 @@ export function blameOrder(
   options: OrderOptions,
   deadEnds: readonly DeadEnd[],
 ): Illegal {
-  return blame(history, history, model, options, deadEnds, deadEnds[0]?.blocked ?? []);
+  return blame(history, { history, places: [...history.keys()] }, model, options, deadEnds, deadEnds[0]?.blocked ?? []);
 }
 
 /** Leaves out the operations without an answer. */
@@ -127,13 +127,19 @@ export function inOrderOfAnswers(history: History<unknown>, places: readonly num
   return places.filter((it) => Number.isFinite(at(it))).sort((a, b) => at(a) - at(b) || a - b);
 }
 
+/** What was known of a history at some moment, and the places of the operations in it that are judged. */
+interface Cut {
+  readonly history: History<unknown>;
+  readonly places: readonly number[];
+}
+
 /** The history as it was when the first `length` of the `answered` operations had been answered. */
 export function cutAfter(
   history: History<unknown>,
   places: readonly number[],
   answered: readonly number[],
   length: number,
-): { readonly history: History<unknown>; readonly places: readonly number[] } {
+): Cut {
   const now = answeredAt(history[answered[length - 1] ?? -1] ?? unanswered);
   const cut = [...history];
   for (const later of answered.slice(length)) {
@@ -145,21 +151,22 @@ export function cutAfter(
 
 const unanswered: Operation<unknown> = { client: '', input: null, asked: 0 };
 
-/** `known`: the part of the history that may be used; `history`: all of it, for the explanation. */
+/** `cut`: the part of the history that may be used; `history`: all of it, for the explanation. */
 function blame(
   history: History<unknown>,
-  known: History<unknown>,
+  cut: Cut,
   model: AnyModel,
   options: OrderOptions,
   deadEnds: readonly DeadEnd[],
   seconds: readonly number[],
 ): Illegal {
+  const known = cut.history;
   const order = deadEnds[0]?.order ?? [];
   const earliest = seconds[0];
   if (earliest === undefined) throw new Error('a history is illegal, but it has no answer to blame');
   const prefixes: LegalOrder[] = deadEnds.map((it) => ({ order: it.order, state: model.describeState(it.state) }));
   for (const second of seconds) {
-    const first = recentCulprit(known, model, options, order, second);
+    const first = recentCulprit(cut, model, options, order, second);
     if (first === undefined) continue;
     const both =
       `No order explains both ${describeOperation(history, model, first)} ` +
@@ -204,7 +211,7 @@ function describeDifference(
  * a long history costs no more than a short one.
  */
 function recentCulprit(
-  history: History<unknown>,
+  { history, places }: Cut,
   model: AnyModel,
   options: OrderOptions,
   order: readonly number[],
@@ -212,8 +219,12 @@ function recentCulprit(
 ): number | undefined {
   const from = Math.max(0, order.length - lookBackMax);
   const init = stateAfter(history, model, order.slice(0, from));
-  const judged = [...order.slice(from), second];
-  return culprit(history, judged, { ...model, init }, options, { left: culpritStepsMax }, second);
+  const among = (others: readonly number[]) =>
+    culprit(history, [...others, second], { ...model, init }, options, { left: culpritStepsMax }, second);
+  // The second may also need an unanswered operation that the order does without. A conflict that needs none is easier
+  // to follow, and cheaper to find.
+  const unused = places.filter((it) => operationAt(history, it).answer === undefined && !order.includes(it));
+  return among(order.slice(from)) ?? among([...order.slice(from), ...unused]);
 }
 
 function stateAfter(history: History<unknown>, model: AnyModel, order: readonly number[]): unknown {
