@@ -35,7 +35,10 @@ export type CellPattern = { readonly [relation: string]: string | readonly strin
 
 export interface Impossible {
   readonly when: CellPattern;
-  /** Why no correct program gets there in any world of the lab's model. That the tests do not is no reason. */
+  /**
+   * Why none of the lab's correct programs gets there in any world of its model. That the tests do not is no reason. If
+   * the specification allows a design that does, say so.
+   */
   readonly because: string;
 }
 

@@ -5,7 +5,7 @@
  */
 import type { Json, NodeId } from '#contract';
 import type { FilterAction, RequestPlan } from '../../engine/simulator/plan.ts';
-import type { Disturbed } from './disturbances.ts';
+import { type Disturbed, together } from './disturbances.ts';
 
 export interface Condition<Request = never> {
   /** For a report: "s2 is down". */
@@ -63,6 +63,12 @@ export const paused = (node: NodeId): Condition => ({
 export const down = (node: NodeId): Condition => ({
   name: `${node} is down`,
   during: (from, to) => ({ faults: [{ kind: 'crash', node, at: from, restartAfter: to - from }] }),
+});
+
+/** Two conditions at the same time. */
+export const both = <Request = never>(one: Condition<Request>, other: Condition<Request>): Condition<Request> => ({
+  name: `${one.name}, and ${other.name}`,
+  during: (from, to) => together([one.during(from, to), other.during(from, to)]),
 });
 
 /**

@@ -78,7 +78,7 @@ export function drawTwoDisturbances<Request = Json>(
   return together([draw.pick(first)(firstAt), draw.pick(second)(secondAt), { filters }, interruption(secondAt)]);
 }
 
-const together = <Request>(parts: readonly Partial<Disturbed<Request>>[]): Disturbed<Request> => ({
+export const together = <Request>(parts: readonly Partial<Disturbed<Request>>[]): Disturbed<Request> => ({
   faults: parts.flatMap((part) => part.faults ?? []),
   filters: parts.flatMap((part) => part.filters ?? []),
   requests: parts.flatMap((part) => part.requests ?? []),
@@ -93,6 +93,26 @@ export function disturbed(plan: WorldPlan, ...parts: readonly Partial<Disturbed>
     faults: [...(plan.faults ?? []), ...faults],
     requests: [...(plan.requests ?? []), ...requests],
   };
+}
+
+/** One of a sequence of things that happen, as a value of a sweep's dimension. */
+export interface SweepStep {
+  /** For a report: "s1 restarts". */
+  readonly name: string;
+  readonly at: Disturbance;
+  /** The time until the next step, in ms. Default: the sequence's `gap`. */
+  readonly lasts?: number;
+}
+
+/** What the steps add to a plan if the first begins at `from`, and when a further one would begin. Times are in ms. */
+export function inTurn(steps: readonly SweepStep[], { from, gap }: { readonly from: number; readonly gap: number }) {
+  const parts: Partial<Disturbed>[] = [];
+  let end = from;
+  for (const { at, lasts = gap } of steps) {
+    parts.push(at(end));
+    end += lasts;
+  }
+  return { parts, end };
 }
 
 /** One hop of an operation that stalls. All times are in ms. */

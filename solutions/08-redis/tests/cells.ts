@@ -129,7 +129,7 @@ const repeated = whether<Message, SentinelTypes | ClusterTypes>((it, { from, rec
 
 const unrequestedVote: Impossible = {
   when: { epoch: 'higher' },
-  because: 'A candidate stores its epoch before it asks for votes, or it could stand twice in that epoch.',
+  because: 'Our candidates store their epoch before they ask for votes. The specification does not require that.',
 };
 
 const toSentinel = cellsOf<SentinelTypes>('sentinel');

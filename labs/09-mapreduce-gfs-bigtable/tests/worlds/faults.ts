@@ -1,13 +1,5 @@
 /** The faults that the storms of all parts share. */
-import {
-  type Draw,
-  type DrawSequence,
-  filters,
-  type Json,
-  type MessageFilter,
-  type MessageMatch,
-  type NodeId,
-} from '#course';
+import { type Draw, type DrawSequence, filters, type Json, type MessageFilter, type NodeId } from '#course';
 
 /** The period of the scenarios, in ms. */
 export const PERIOD = 100;
@@ -24,12 +16,6 @@ export const someOf = (draw: Draw, nodes: readonly NodeId[], count: number, key:
 /** A partition on reliable links: what is sent in this interval waits until its end. */
 export const stall = (link: Pick<MessageFilter, 'from' | 'to'>, at: number, length: number): MessageFilter =>
   filters.holdUntil({ ...link, window: [at, at + length] }, at + length);
-
-/** Every message that matches takes this long, until the faults stop. */
-export const taking = (match: MessageMatch, delay: number): MessageFilter => ({
-  ...match,
-  then: { kind: 'deliver', delay },
-});
 
 /** On reliable links, half of the messages of this type are slow, which holds up those behind them. */
 export const slow = (type: string, most: number): MessageFilter => filters.delay({ type, chance: 0.5 }, [0, most]);

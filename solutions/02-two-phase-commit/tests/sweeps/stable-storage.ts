@@ -1,13 +1,12 @@
 /** Lab 02, the sweep of part A: every pair of requests, crashes, decays and revivals on one page. */
-import { type Disturbance, disturbed, sequencesOf, testsOf } from '#course';
+import { type Disturbance, disturbed, inTurn, type SweepStep, sequencesOf, testsOf } from '#course';
 import * as lab from '#lab/02-two-phase-commit';
 
 const PAGE = 1;
 /** The time from one step to the next, in ms. Several steps fit between two periodic cleanups. */
 const GAP = 2;
 
-interface Step {
-  readonly name: string;
+interface Step extends Omit<SweepStep, 'at'> {
   /** `id` is for its request, if it has one. */
   readonly of: (id: string) => Disturbance<lab.StableRequest>;
 }
@@ -45,7 +44,7 @@ const disaster: Step = {
   }),
 };
 
-const rest: Step = { name: 'T_D passes', of: () => () => ({}) };
+const rest: Step = { name: 'T_D passes', of: () => () => ({}), lasts: lab.cleanupEvery };
 
 const steps = [
   put('a'),
@@ -68,13 +67,12 @@ export const diskSweep = testsOf('A', lab.stableProtocol).sweep({
     steps: sequencesOf(steps, 2, 2),
   },
   world(it) {
-    let until = GAP / 2;
     // The page is read at the end, both before and after a periodic cleanup.
-    const parts = [...it['at first'], ...it.steps, get, rest, get].map((step, i) => {
-      const at = until;
-      until += step === rest ? lab.cleanupEvery : GAP;
-      return step.of(`r${i + 1}`)(at);
-    });
+    const all = [...it['at first'], ...it.steps, get, rest, get].map((step, i) => ({
+      ...step,
+      at: step.of(`r${i + 1}`),
+    }));
+    const { parts, end: until } = inTurn(all, { from: GAP / 2, gap: GAP });
     const nodes = [lab.storage({ pairs: 2, torn: 0.5, nullWrite: 0.3, badWrites: 2 })];
     return { plan: disturbed({ nodes, network: { delay: 1 }, until }, ...parts) };
   },

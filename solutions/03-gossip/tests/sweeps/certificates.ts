@@ -1,9 +1,19 @@
 /** Lab 03 D, hidden: what can happen to one certificate at each age. Times are in ms. */
 
-import { conditions, endsOf, filters, type NodeId, type Substitutes, sequencesOf, times } from '#course';
+import {
+  conditions,
+  endsOf,
+  filters,
+  inTurn,
+  type NodeId,
+  type Substitutes,
+  type SweepStep,
+  sequencesOf,
+  times,
+} from '#course';
 import * as gossip from '#lab/03-gossip';
 import { two } from '../scenarios/reconciled.ts';
-import { deletes, exchanges, inTurn, restarts, type Step, steadily, updates, waits, withParts } from './steps.ts';
+import { deletes, exchanges, restarts, steadily, updates, waits, withParts } from './steps.ts';
 
 const { promises } = gossip;
 
@@ -42,10 +52,10 @@ function observations(last: number, lifetimes: gossip.Lifetimes) {
 
 /** After one wait a certificate is dormant, and after two it is discarded. */
 const short = { tau1: 500, tau2: 600 };
-const wait = waits(700);
+const wait = waits(700 + gap);
 
 /** The rules know a certificate's activation and retention sites only once it has been sent. */
-const lostExchange: Step = {
+const lostExchange: SweepStep = {
   name: 'n2 starts an exchange whose contents are lost',
   at: (at) => ({ ...exchanges('n2').at(at), filters: [filters.drop({ type: 'contents', window: [at, at + gap] })] }),
 };
@@ -63,7 +73,7 @@ export const certificateSequences = gossip.partD.sweep({
   skips: ({ retention, steps }) => retention === 0 && steps.length > 2,
   world({ retention, steps }, substitutes) {
     const lifetimes = { ...short, retention };
-    const { parts, end } = inTurn([lostExchange, ...steps, wait], deletedAt + gap, gap);
+    const { parts, end } = inTurn([lostExchange, ...steps, wait], { from: deletedAt + gap, gap });
     const { gets, ...plan } = observations(end + 2 * gap, lifetimes);
     const requests = [...opening('n2', substitutes), ...turns(end, 2), ...gets];
     // In push, a site can awaken its certificate without the other learning of it.

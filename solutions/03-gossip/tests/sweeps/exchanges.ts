@@ -1,9 +1,19 @@
 /** Lab 03, hidden: single exchanges, calm or stalled, and exchanges under conditions that last. Times are in ms. */
 
-import { conditions, endsOf, type Json, type NodeId, type PlannedWorld, sequencesOf, stalled } from '#course';
+import {
+  conditions,
+  endsOf,
+  inTurn,
+  type Json,
+  type NodeId,
+  type PlannedWorld,
+  type SweepStep,
+  sequencesOf,
+  stalled,
+} from '#course';
 import * as gossip from '#lab/03-gossip';
 import { two } from '../scenarios/reconciled.ts';
-import { deletes, exchanges, inTurn, restarts, type Step, steadily, updates, withParts } from './steps.ts';
+import { deletes, exchanges, restarts, steadily, updates, withParts } from './steps.ts';
 
 const delay = 2;
 const anyCopy = [...gossip.databaseRules, ...gossip.databaseConventions];
@@ -41,7 +51,7 @@ export const everyDifference = gossip.partB.sweep({
 type Options = { readonly [name: string]: Json };
 
 /** Only `holder` has x when n2 starts the exchange that stalls. */
-function stalledExchange(options: Options, holder: NodeId, hop: number, meanwhile: readonly Step[]): PlannedWorld {
+function stalledExchange(options: Options, holder: NodeId, hop: number, meanwhile: readonly SweepStep[]): PlannedWorld {
   const start = 10;
   const gap = 20;
   const before = [updates(holder, 'x').at(1), exchanges('n2').at(start)];
@@ -49,7 +59,8 @@ function stalledExchange(options: Options, holder: NodeId, hop: number, meanwhil
   const askedAt = stall.to + gap;
   const plan = { network: { delay }, until: askedAt + 1 };
   const world = gossip.calm(two, options, plan, gossip.askAll(askedAt, two, ['x']));
-  return gossip.whileConverging(withParts(world, ...before, stall, ...inTurn(meanwhile, stall.from + 1, gap).parts));
+  const { parts } = inTurn(meanwhile, { from: stall.from + 1, gap });
+  return gossip.whileConverging(withParts(world, ...before, stall, ...parts));
 }
 
 export const stalledExchanges = gossip.partB.sweep({

@@ -1,9 +1,18 @@
 /** Lab 03 C, hidden: what can happen to one rumour while it is hot. Times are in ms. */
 
-import { conditions, type Disturbance, endsOf, filters, type MessageFilter, sequencesOf } from '#course';
+import {
+  conditions,
+  type Disturbance,
+  endsOf,
+  filters,
+  inTurn,
+  type MessageFilter,
+  type SweepStep,
+  sequencesOf,
+} from '#course';
 import * as gossip from '#lab/03-gossip';
 import { two } from '../scenarios/reconciled.ts';
-import { inTurn, restarts, type Step, steadily, updates, withParts } from './steps.ts';
+import { restarts, steadily, updates, withParts } from './steps.ts';
 
 const { period } = gossip;
 const properties = [...gossip.databaseRules, ...gossip.databaseConventions, ...gossip.rumourRules];
@@ -20,7 +29,7 @@ function inRounds({ exchange, feedback, k }: Form, cycles: number, ...parts: rea
   return withParts({ plan, workload: gossip.rounds(two, { most }) }, updates('n2', 'x').at(period / 2), ...parts);
 }
 
-const inNextCycle = (name: string, filter: MessageFilter): Step => ({
+const inNextCycle = (name: string, filter: MessageFilter): SweepStep => ({
   name,
   at: (at) => ({ filters: [{ ...filter, window: [at, at + period] }] }),
 });
@@ -30,7 +39,7 @@ const ofAnswers = [
   inNextCycle('answers are duplicated', filters.duplicate({ type: 'feedback' }, 2)),
 ];
 
-const steps: readonly Step[] = [
+const steps: readonly SweepStep[] = [
   { name: 'nothing happens', at: () => ({}) },
   ...two.map((site) => updates(site, 'x')),
   restarts('n2'),
@@ -50,7 +59,7 @@ export const rumourSequences = gossip.partC.sweep({
   skips: (it) => !it.feedback && it['one step per cycle'].some((step) => ofAnswers.includes(step)),
   // With k = 1, no count would be carried from one cycle to the next.
   world: ({ 'one step per cycle': sequence, ...form }) =>
-    inRounds({ ...form, k: 2 }, sequence.length, ...inTurn(sequence, 1.5 * period, period).parts),
+    inRounds({ ...form, k: 2 }, sequence.length, ...inTurn(sequence, { from: 1.5 * period, gap: period }).parts),
 });
 
 export const lastingRumours = gossip.partC.sweep({

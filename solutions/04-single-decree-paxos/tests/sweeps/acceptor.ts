@@ -1,8 +1,8 @@
 /** Lab 04 A, every short sequence of messages to one acceptor. */
-import { disturbed, sequencesOf } from '#course';
+import { disturbed, inTurn, type SweepStep, sequencesOf } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 import { acceptorRules } from '../storms/lone-acceptor.ts';
-import { HOP, inTurn, message, restart, type Step, silence } from './steps.ts';
+import { HOP, message, restart, silence } from './steps.ts';
 
 const { DELTA } = paxos;
 
@@ -11,14 +11,14 @@ const prepare = (n: number) => message(`prepare ${n}`, proposerOf(n), 'a1', paxo
 const accept = (n: number) => message(`accept ${n}`, proposerOf(n), 'a1', paxos.accept(n, `v${n}`));
 
 /** Half of the handler's effects happen, so it usually writes, but does not answer. */
-const crashMidway: Step = {
+const crashMidway: SweepStep = {
   name: 'a1 crashes in its next handler',
   at: (at) => ({ faults: [{ kind: 'crash', node: 'a1', at, u: 0.5, waitMs: 3 * DELTA, restartAfter: HOP }] }),
 };
 
 /** Any order is legal, because the other two acceptors may have made the majorities. */
 const messages = [9, 10].flatMap((n) => [prepare(n), accept(n)]);
-const steps = [...messages, restart('a1'), crashMidway, silence(500)];
+const steps = [...messages, restart('a1'), crashMidway, silence(502)];
 
 /** These show what the acceptor believes that it has promised and accepted. */
 const probes = [accept(8), accept(10), prepare(12)];

@@ -5,14 +5,17 @@ import {
   type Disturbed,
   disturbed,
   filters,
+  inTurn,
   type NodeId,
   type PlannedWorld,
+  type SweepStep,
   sequencesOf,
   stalled,
   typed,
 } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
-import { HOP, inTurn, message, request, restart, type Step } from './steps.ts';
+import { majorityIn } from '../storms/played.ts';
+import { HOP, message, request, restart } from './steps.ts';
 
 const { DELTA } = paxos;
 const { endsWhen } = typed<paxos.PaxosTypes>();
@@ -55,7 +58,7 @@ const obstacles = [conditions.cut({ to: 'p1' }, 'late'), lostAccepts];
 const gaps = [1.25 * HOP, 3.25 * HOP, 35 * DELTA];
 
 function requestsWorld(it: {
-  requests: readonly Step[];
+  requests: readonly SweepStep[];
   'gap between them in ms': number;
   meanwhile: Condition;
 }): PlannedWorld {
@@ -63,14 +66,14 @@ function requestsWorld(it: {
   return world(end, [...parts, it.meanwhile.during(0, end)]);
 }
 
-const requestsOf = (...steps: Step[]) => sequencesOf(steps, 1, 3).filter(([first]) => first !== reboot);
+const requestsOf = (...steps: SweepStep[]) => sequencesOf(steps, 1, 3).filter(([first]) => first !== reboot);
 
 interface Stall {
-  readonly 'first request': Step;
+  readonly 'first request': SweepStep;
   readonly 'stalled hop': number;
   readonly 'length of the stall in ms': number;
-  readonly meanwhile: readonly Step[];
-  readonly afterwards: readonly Step[];
+  readonly meanwhile: readonly SweepStep[];
+  readonly afterwards: readonly SweepStep[];
 }
 
 /** The messages between p1 and a majority stall, and so only a1 is a step ahead. */
@@ -158,6 +161,20 @@ export const proposerSweeps = [
       return {
         plan: disturbed(plan, propose.at(DELTA), { filters: [filters.drop({ type: lost, window: [0, healAt] })] }),
       };
+    },
+  }),
+
+  paxos.partB.sweep({
+    id: 'bare-majorities',
+    title: 'one proposer gets a value while only the first or the last majority of the acceptors is up',
+    properties: ofPartB,
+    dimensions: { acceptors: [3, 4, paxos.promises.acceptors.to], 'those that are up': ['first', 'last'] },
+    world({ acceptors: count, 'those that are up': which }) {
+      const all = paxos.anyAcceptor(count);
+      const inOrder = which === 'first' ? all : all.toReversed();
+      const up = ['p1', ...inOrder.slice(0, majorityIn(all))];
+      const { plan } = paxos.calm({ proposers: 1, acceptors: count }, CALM, { healAt: HOP, up });
+      return { plan: disturbed(plan, propose.at(DELTA)) };
     },
   }),
 

@@ -28,14 +28,14 @@ const twoHalves: Condition = {
 
 export const survivorsSweep = testsOf('C', withReference(paxos.protocol, 'acceptor')).sweep({
   id: 'survivors',
-  title: 'the first and the last proposer get values; later, only the last and a bare majority of acceptors are up',
+  title: 'the first and the last proposer get requests; later, only the last and a bare majority of acceptors are up',
+  // Not `whoKnowsTells`: the run may end while a proposer still has time to tell.
   properties: [
     paxos.learnedWasChosen,
     paxos.learnedInTheEnd,
     paxos.learnsWhenTold,
     paxos.learnedOnce,
     paxos.learnerAsks,
-    paxos.whoKnowsTells,
   ],
   dimensions: {
     acceptors: [1, 2, 4],
@@ -43,17 +43,27 @@ export const survivorsSweep = testsOf('C', withReference(paxos.protocol, 'accept
     learners: [1, 2, 3],
     'Δ in ms': endsOf(promises.delta),
     'at first': [conditions.idle, deafLearners, twoHalves],
+    'the last proposer': ['gets a value too', 'is told to lead beforehand'],
   },
-  world({ 'Δ in ms': delta, 'at first': condition, ...cast }) {
+  // A proposer that only leads has a part to play only if the learners have to ask it.
+  skips: (it) => it['the last proposer'] !== 'gets a value too' && (it['at first'] !== deafLearners || it.learners > 1),
+  world({ 'Δ in ms': delta, 'at first': condition, 'the last proposer': role, ...cast }) {
     const nodes = paxos.agents({ ...cast, delta });
     const last = `p${cast.proposers}`;
     const acceptors = paxos.anyAcceptor(cast.acceptors);
     const healAt = OUTAGE * delta;
+    const requests =
+      role === 'gets a value too'
+        ? ['p1', last].map((node) => ({ at: delta, node, request: paxos.propose(node) }))
+        : [
+            { at: delta, node: last, request: paxos.lead },
+            { at: 5 * delta, node: 'p1', request: paxos.propose('p1') },
+          ];
     const plan = {
       nodes,
       // The slowest that a healthy network may be.
       network: { delay: delta },
-      requests: ['p1', last].map((node) => ({ at: delta, node, request: paxos.propose(node) })),
+      requests,
       healAt,
       up: [last, ...acceptors.slice(-majorityIn(acceptors)), ...paxos.named('l', cast.learners)],
       // Enough even for a learner that picks one of twelve proposers at random each time.

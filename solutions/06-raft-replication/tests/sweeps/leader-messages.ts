@@ -13,8 +13,10 @@ import {
   type Disturbed,
   disturbed,
   endsOf,
+  inTurn,
   type NodeId,
   type PlannedWorld,
+  type SweepStep,
   sequencesOf,
   type Test,
   times,
@@ -40,16 +42,12 @@ type Leader = 'p1' | 'p2' | 'p3';
 
 // ── Steps ───────────────────────────────────────────────────────────────────────────────────────────────────────────
 
-interface Step {
-  readonly name: string;
-  /** In ms. */
-  readonly lasts: number;
+interface Step extends Omit<SweepStep, 'at'> {
   readonly at: (at: number, history: History) => Partial<Disturbed>;
 }
 
 const sends = (node: NodeId, what: string, messageOf: (history: History) => raft.RaftMessage): Step => ({
   name: `${node} ${what}`,
-  lasts: GAP,
   at: (at, history) => ({ requests: [{ at, node, request: { to: 's1', message: messageOf(history) } }] }),
 });
 
@@ -63,7 +61,7 @@ const snapshot = (sender: Leader, last: number): Step =>
 
 const asksForVote = sends('p4', 'asks for a vote', (it) => it.candidate);
 const timesOut: Step = { name: 's1 times out', lasts: CAMPAIGN, at: () => ({}) };
-const restarts: Step = { name: 's1 restarts', lasts: GAP, at: crashOf(['s1'], 1) };
+const restarts: Step = { name: 's1 restarts', at: crashOf(['s1'], 1) };
 
 /** The same step, but s1 crashes after this share of the effects of its handler. */
 const interrupted = (step: Step, u: number): Step => ({
@@ -143,15 +141,12 @@ function world(
   { role = follower, commitIndex = 2, compactAfter = null }: Start = {},
 ): PlannedWorld {
   const history = historyOf(role.termOfP2);
-  const parts: Partial<Disturbed>[] = [];
-  let at = GAP;
-  for (const step of [entries('p1', 6, 6, commitIndex), ...role.steps, ...steps, ...closing]) {
-    parts.push(step.at(at, history));
-    at += step.lasts;
-  }
+  const all = [entries('p1', 6, 6, commitIndex), ...role.steps, ...steps, ...closing];
+  const inHistory = all.map((step) => ({ ...step, at: (at: number) => step.at(at, history) }));
+  const { parts, end } = inTurn(inHistory, { from: GAP, gap: GAP });
   const nodes = withFourPlayed({ term: 2, log: OLD_LOG.slice(0, 6), compactAfter });
   // On other links, a leader that forgoes batches would send only the first entry of each.
-  const plan = disturbed({ nodes, network: { delay: raft.DELAY, fifo: true }, until: at }, ...parts);
+  const plan = disturbed({ nodes, network: { delay: raft.DELAY, fifo: true }, until: end }, ...parts);
   return { plan, ...(role.wins && { workload: voters }) };
 }
 

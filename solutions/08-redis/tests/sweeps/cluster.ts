@@ -1,5 +1,5 @@
 /** Part C's sweeps in which one cluster node is the student's, and the others are played. Times are in ms. */
-import { endsOf, type NodeId, sequencesOf } from '#course';
+import { endsOf, type NodeId, type SweepStep, sequencesOf } from '#course';
 import * as redis from '#lab/08-redis';
 import type { Claim, Message } from '../../../../labs/08-redis/messages.ts';
 import { oneNode } from '../storms/index.ts';
@@ -11,7 +11,6 @@ import {
   nothing,
   playedSteps,
   restarts,
-  type Step,
   talkingTo,
   timePasses,
 } from './common.ts';
@@ -64,7 +63,7 @@ function newsFor(subject: NodeId) {
 const EPOCHS = { a1: 8, c1: 7, current: 12 };
 
 /** b1 collides with c1. Then a3 and c2 take over, and a1 and c1 take their shards back. */
-function history(subject: NodeId): Step {
+function history(subject: NodeId): SweepStep {
   const news = newsFor(subject);
   const collision = news.says('c1', heartbeat(claimBy('c1', 2)));
   const latest = heartbeat(claimBy('a1', EPOCHS.a1), { currentEpoch: EPOCHS.current });
@@ -72,13 +71,13 @@ function history(subject: NodeId): Step {
   return asks('history', ...inOrder([...news.synchronises, collision, ...claims]));
 }
 
-const worldOf = (subject: NodeId, steps: readonly Step[], tail: number) =>
+const worldOf = (subject: NodeId, steps: readonly SweepStep[], tail: number) =>
   playedSteps(redis.cluster(shards, { slots }), subject, steps, { gap: 0.1 * PERIOD, tail });
 
 /** A step that is told who the subject is. */
 interface News {
   readonly name: string;
-  readonly to: (subject: NodeId) => Step;
+  readonly to: (subject: NodeId) => SweepStep;
 }
 
 const told = (name: string, what: (news: ReturnType<typeof newsFor>, subject: NodeId) => Asked[]): News => ({

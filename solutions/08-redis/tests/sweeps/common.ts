@@ -1,6 +1,6 @@
 /** What the sweeps of several parts share. Times are in ms. */
-import type { Disturbed, Json, NodeId, NodePlan, WorldPlan } from '#course';
-import { crashOf, disturbed, filters, unscored } from '#course';
+import type { Json, NodeId, NodePlan, WorldPlan } from '#course';
+import { crashOf, disturbed, filters, inTurn, type SweepStep, unscored } from '#course';
 import * as redis from '#lab/08-redis';
 import type { Claim, Message, ScriptedRequest } from '../../../../labs/08-redis/messages.ts';
 
@@ -24,32 +24,13 @@ export function convergingPlan(
     moves,
   }: { up?: NodeId[]; moves?: Parameters<typeof redis.endsWhenRecovered>[1] } = {},
 ): WorldPlan {
-  // One more round of periodic messages is enough here. The storms watch for longer.
+  // In most designs, that is one more round of periodic messages. The storms watch for longer.
   const endsWhen = { ...redis.endsWhenRecovered(up, moves), for: 1.1 * PERIOD };
   return { nodes, network: { delay: DELAY }, healAt, up, until: healAt + patience, endsWhen };
 }
 
 /** The specification's "in the end" for part A. */
 export const IN_THE_END_OF_A = 10 * PERIOD;
-
-/** One of a sequence of things that happen. */
-export interface Step {
-  readonly name: string;
-  /** The time until the next step. Default: the sequence's own. */
-  readonly takes?: number;
-  readonly at: (time: number) => Partial<Disturbed>;
-}
-
-/** What the steps add to a plan, and when the last one is over. */
-export function inTurn(steps: readonly Step[], start: number, gap: number) {
-  let end = start;
-  const parts = steps.map(({ at, takes = gap }) => {
-    const part = at(end);
-    end += takes;
-    return part;
-  });
-  return { parts, end };
-}
 
 export interface Asked {
   readonly node: NodeId;
@@ -61,26 +42,26 @@ export interface Asked {
 /** Simultaneous requests would be made in any order. */
 export const inOrder = (all: readonly Asked[]): Asked[] => all.map((it, i) => ({ ...it, after: i / 4 }));
 
-export const asks = (name: string, ...all: Asked[]): Step => ({
+export const asks = (name: string, ...all: Asked[]): SweepStep => ({
   name,
   at: (at) => ({ requests: all.map(({ after = 0, ...it }) => ({ at: at + after, ...it })) }),
 });
 
-export const restarts = (node: NodeId): Step => ({ name: `${node} restarts`, at: crashOf([node], 1) });
+export const restarts = (node: NodeId): SweepStep => ({ name: `${node} restarts`, at: crashOf([node], 1) });
 
-export const nothing: Step = { name: 'nothing', takes: 0, at: () => ({}) };
+export const nothing: SweepStep = { name: 'nothing', lasts: 0, at: () => ({}) };
 
 /** The step's time gives the command an id and a key of its own. */
-export const writesTo = (node: NodeId): Step => ({
+export const writesTo = (node: NodeId): SweepStep => ({
   name: `a client writes to ${node}`,
-  takes: 5,
+  lasts: 5,
   at(at) {
     const id = Math.round(at);
     return { requests: [{ at, node, request: redis.set(id, redis.keyOf(0, id)) }] };
   },
 });
 
-export const timePasses = (takes: number): Step => ({ name: `${takes} ms pass`, takes, at: () => ({}) });
+export const timePasses = (lasts: number): SweepStep => ({ name: `${lasts} ms pass`, lasts, at: () => ({}) });
 
 /** Requests that make a played node talk to the subject. Without a message, it stops. */
 export function talkingTo(subject: NodeId) {
@@ -108,9 +89,9 @@ export const playedPlan = (nodes: readonly NodePlan[], subject: NodeId, until: n
 export function playedSteps(
   nodes: readonly NodePlan[],
   subject: NodeId,
-  steps: readonly Step[],
+  steps: readonly SweepStep[],
   { gap, tail }: { gap: number; tail: number },
 ) {
-  const { parts, end } = inTurn(steps, 0, gap);
+  const { parts, end } = inTurn(steps, { from: 0, gap });
   return { plan: disturbed(playedPlan(nodes, subject, end + tail), ...parts) };
 }

@@ -15,15 +15,9 @@ const outagesOf = (node: NodeId): Condition[] => [
 /** A round trip then takes a fraction of a period, nearly one, more than one, and more than the shortest timeout. */
 const DELAYS = [0.15, 0.45, 0.7, 1.3].map((periods) => periods * PERIOD);
 
-const both = (one: Condition, other: Condition): Condition => ({
-  name: `${one.name}, and ${other.name}`,
-  // One has only filters, and the other only faults.
-  during: (from, to) => ({ ...one.during(from, to), ...other.during(from, to) }),
-});
-
 /** One of `slow` is slow just when the others depend on it. */
 const slowWhileDown = (slow: readonly NodeId[], down: NodeId): Condition[] =>
-  slow.flatMap((node) => DELAYS.map((delay) => both(conditions.slow(node, delay), conditions.down(down))));
+  slow.flatMap((node) => DELAYS.map((delay) => conditions.both(conditions.slow(node, delay), conditions.down(down))));
 
 interface Lasting {
   readonly nodes: readonly NodePlan[];

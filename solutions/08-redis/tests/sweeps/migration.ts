@@ -1,9 +1,9 @@
 /** Part D's sweeps: one step of a move stalls, two moves overlap, or a move's messages cross. Times are in periods. */
 import type { MessageFilter, MessageMatch, NodeId } from '#course';
-import { crashOf, disturbed, filters, sequencesOf, times } from '#course';
+import { crashOf, disturbed, filters, type SweepStep, sequencesOf, times } from '#course';
 import * as redis from '#lab/08-redis';
 import type { Claim } from '../../../../labs/08-redis/messages.ts';
-import { allRulesOf, asks, convergingPlan, heartbeat, playedSteps, type Step, talkingTo } from './common.ts';
+import { allRulesOf, asks, convergingPlan, heartbeat, playedSteps, talkingTo } from './common.ts';
 
 const { promises, PERIOD, SLOTS, keyOf } = redis;
 
@@ -125,7 +125,7 @@ const stalledMoves = redis.partD.sweep({
       moves: [moveOf(0, 1)],
       hasClients: true,
       stalled: matches,
-      // It outlasts the failover, or else `maxLag`.
+      // In most designs it outlasts the failover, or else `maxLag`.
       duration: dies === null ? 5 : DEATH + nodeTimeout + 4.5,
       nodeTimeout,
       dead: dies,
@@ -162,9 +162,9 @@ const announces = (sender: NodeId, claim: Claim) =>
   says(sender, heartbeat(claim, { currentEpoch: Math.max(claim.epoch, EPOCH) }));
 
 /** Part D allows no late heartbeats, so these follow each other closely enough to cross on a healthy network. */
-const claims = (sender: NodeId, claim: Claim): Step => ({
+const claims = (sender: NodeId, claim: Claim): SweepStep => ({
   ...asks(`${claim.owner} claims [${claim.slots.join(', ')}] in epoch ${claim.epoch}`, announces(sender, claim)),
-  takes: 0.5,
+  lasts: 0.5,
 });
 
 /** c2 has replaced c1 in epoch 4 and finished its moves: slot 3 came from shard a, and slot 2 went to shard b. */

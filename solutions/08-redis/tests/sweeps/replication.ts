@@ -1,6 +1,6 @@
 /** The sweeps in which replicas lag while the master changes. Times are in ms. */
 import type { MessageFilter, MessageMatch, NodeId, NodePlan } from '#course';
-import { disturbed, sequencesOf, times, typed } from '#course';
+import { disturbed, inTurn, type SweepStep, sequencesOf, times, typed } from '#course';
 import * as redis from '#lab/08-redis';
 import {
   allRulesOf,
@@ -8,17 +8,17 @@ import {
   convergingPlan,
   DELAY,
   IN_THE_END_OF_A,
-  inTurn,
   nothing,
   restarts,
-  type Step,
   timePasses,
   writesTo,
 } from './common.ts';
 
 const { PERIOD, copiesTo } = redis;
 
-/** Every replica reports in this time, and gets its answer. */
+const pace = { from: 0, gap: 0.1 * PERIOD };
+
+/** In most designs, every replica reports in this time, and gets its answer. */
 const aRound = timePasses(1.1 * PERIOD);
 
 const order = (server: NodeId, master: NodeId | null) =>
@@ -28,7 +28,7 @@ const order = (server: NodeId, master: NodeId | null) =>
   });
 
 /** From this step on, the network does this to these messages, unless a later step says otherwise. */
-const fromNowOn = (match: MessageMatch, then: MessageFilter['then']): Step => ({
+const fromNowOn = (match: MessageMatch, then: MessageFilter['then']): SweepStep => ({
   ...nothing,
   at: (at) => ({ filters: [{ ...match, window: [at, Infinity], then }] }),
 });
@@ -39,8 +39,8 @@ const delivered = { kind: 'deliver', delay: DELAY } as const;
 const heldBack = { kind: 'hold', until: redis.IN_THE_END } as const;
 
 /** The faults end with the last step. */
-function worldOf(nodes: readonly NodePlan[], steps: readonly Step[], patience = IN_THE_END_OF_A) {
-  const { parts, end } = inTurn(steps, 0, 0.1 * PERIOD);
+function worldOf(nodes: readonly NodePlan[], steps: readonly SweepStep[], patience = IN_THE_END_OF_A) {
+  const { parts, end } = inTurn(steps, pace);
   // The first filter that matches wins.
   return { plan: disturbed(convergingPlan(nodes, end, patience), ...parts.toReversed()) };
 }
@@ -133,7 +133,7 @@ const oldAnswers = redis.partA.sweep({
       fromNowOn(copiesTo('b'), lost),
       it['first at b'],
     ];
-    const untilReplay = timePasses(REPLAY.first + 0.1 * PERIOD - inTurn(before, 0, 0.1 * PERIOD).end);
+    const untilReplay = timePasses(REPLAY.first + 0.1 * PERIOD - inTurn(before, pace).end);
     const after = [it['then at b'], it['at the master'], timePasses(0.5 * PERIOD)];
     return worldOf(threeServers(1), [...before, untilReplay, ...after]);
   },

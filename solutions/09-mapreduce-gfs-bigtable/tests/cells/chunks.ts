@@ -167,7 +167,7 @@ const chunkserverCells = [
     onlyOfReportedVersion,
     {
       when: { role: ['primary', 'expired primary'], version: 'equal' },
-      because: 'A new primary gets a new version (GFS §4.5), so no other server writes in this one.',
+      because: 'Our masters give each new primary a new version (GFS §4.5), so no other server writes in this one.',
     },
   ]),
   toChunkserver('write', { version, slot }, [onlyOfReportedVersion]),

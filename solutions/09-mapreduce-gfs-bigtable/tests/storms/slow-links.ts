@@ -5,6 +5,7 @@
 import {
   type Draw,
   type Fault,
+  filters,
   type Json,
   type MessageFilter,
   type NodeId,
@@ -36,11 +37,11 @@ function world(draw: Draw): PlannedWorld {
     const count = Math.floor((HEAL_AT - start) / length);
     return times(count, (nth) => lab.stall({ from, to: 'co' }, start + nth * length, length));
   }
-  const filters = workers.flatMap((worker) => [
+  const slowLinks = workers.flatMap((worker) => [
     ...(oneIn(2) ? inBursts(worker) : []),
-    lab.taking({ from: 'co', to: worker }, pick([0.1, 1.5, 3]) * PERIOD),
-    lab.taking({ from: 'gfs', to: worker }, pick([2, 5, 9]) * PERIOD),
-    ...workers.map((from) => lab.taking({ from, to: worker }, pick([0.1, 0.1, 0.1, 1, 6]) * PERIOD)),
+    filters.delay({ from: 'co', to: worker }, pick([0.1, 1.5, 3]) * PERIOD),
+    filters.delay({ from: 'gfs', to: worker }, pick([2, 5, 9]) * PERIOD),
+    ...workers.map((from) => filters.delay({ from, to: worker }, pick([0.1, 0.1, 0.1, 1, 6]) * PERIOD)),
   ]);
   const restarts = times(
     pick([2, 3, 4]),
@@ -69,7 +70,7 @@ function world(draw: Draw): PlannedWorld {
   return {
     plan: {
       nodes: lab.jobNodes(job, options),
-      network: { delay: lab.healthy(PERIOD), fifo: true, filters },
+      network: { delay: lab.healthy(PERIOD), fifo: true, filters: slowLinks },
       faults: [...restarts, ...(oneIn(2) ? bothEnds : [])],
       healAt: HEAL_AT,
       until: HEAL_AT + lab.timeToFinish(job, options, longest),

@@ -1,5 +1,14 @@
 /** The sweeps of part B. s1 is the first primary in most designs, but no rule relies on that. */
-import { conditions, crashOf, type Disturbed, disturbed, type MessageFilter, type PlannedWorld, times } from '#course';
+import {
+  conditions,
+  crashOf,
+  type Disturbed,
+  disturbed,
+  filters,
+  type MessageFilter,
+  type PlannedWorld,
+  times,
+} from '#course';
 import * as lab from '#lab/09-mapreduce-gfs-bigtable';
 import type { GfsOptions } from '../../../../labs/09-mapreduce-gfs-bigtable/messages.ts';
 import { probes } from '../storms/probes.ts';
@@ -198,7 +207,7 @@ const newMaster: Change = { name: 'the master restarts', of: (_, at) => masterRe
 const slowAnswers: Load = {
   name: 'one append, whose answers are slow',
   until: () => ({ asks: [{ at: PERIOD / 2, node: 'c1', type: 'append' }], probesAt: [] }),
-  filters: [lab.taking({ type: 'appended' }, REPAIR + 3 * PERIOD)],
+  filters: [filters.delay({ type: 'appended' }, REPAIR + 3 * PERIOD)],
 };
 
 export const oldMessages = lab.partB.sweep({
@@ -312,8 +321,8 @@ export const unequalReplicas = lab.partB.sweep({
     const lateVersion = conditions.cut({ from: 'm', to: ahead }).during(START, START + 4 * PERIOD);
     const copies = { type: 'copy', window: [START, START + 7 * PERIOD] } as const;
     const slowCopies = [
-      lab.taking({ ...copies, from: ahead }, it.afterwards.secondCopy),
-      lab.taking(copies, 3 * PERIOD),
+      filters.delay({ ...copies, from: ahead }, it.afterwards.secondCopy),
+      filters.delay(copies, 3 * PERIOD),
     ];
     return chunkWorld(
       lab.gfsOptions(4, 3, { drift }),

@@ -1,5 +1,5 @@
 /** The sweeps of part A. */
-import { conditions, crashOf, disturbed, endsOf, type PlannedWorld, times } from '#course';
+import { conditions, crashOf, disturbed, endsOf, filters, type PlannedWorld, times } from '#course';
 import * as lab from '#lab/09-mapreduce-gfs-bigtable';
 import type { JobOptions } from '../../../../labs/09-mapreduce-gfs-bigtable/messages.ts';
 
@@ -47,7 +47,7 @@ const scatterJob = (maps: number): lab.Job => ({ kind: 'scatter', splits: times(
 /** Fetching, executing and committing each take about this long, so that a message can meet a worker in any of them. */
 const STAGE = 2 * PERIOD;
 
-const slowCommits = lab.taking({ from: 'gfs' }, STAGE);
+const slowCommits = filters.delay({ from: 'gfs' }, STAGE);
 
 export const slowHeartbeats = lab.partA.sweep({
   id: 'slow-heartbeats',
@@ -85,17 +85,17 @@ export const slowHeartbeats = lab.partA.sweep({
     const options = lab.jobOptions(job, 2, { reduces: 4, timeout: TIMEOUT, backups: true });
     const delay = 12 * PERIOD;
     const world = jobWorld(job, options, STAGE, at + 3 * STAGE);
-    const filters = [
-      lab.taking({ from: 'w1', to: 'co' }, delay),
-      lab.taking({ from: 'w2', to: 'w1' }, STAGE),
-      lab.taking({ from: 'gfs', to: 'w1' }, replyDelay),
+    const slowLinks = [
+      filters.delay({ from: 'w1', to: 'co' }, delay),
+      filters.delay({ from: 'w2', to: 'w1' }, STAGE),
+      filters.delay({ from: 'gfs', to: 'w1' }, replyDelay),
       slowCommits,
     ];
     // Otherwise w2 would finish the job alone.
     const lateStart = conditions.down('w2').during(PERIOD / 100, delay);
     const restart = crashOf([worker], PERIOD / 100)(at);
     const orders = isLate ? conditions.cut({ from: 'co', to: worker }, 'late').during(at, at + 1.5 * STAGE) : {};
-    return { ...world, plan: disturbed(world.plan, { filters }, lateStart, restart, orders) };
+    return { ...world, plan: disturbed(world.plan, { filters: slowLinks }, lateStart, restart, orders) };
   },
 });
 

@@ -6,6 +6,7 @@ import {
   type Disturbed,
   disturbed,
   endsOf,
+  filters,
   type NodeId,
   type PlannedWorld,
   times,
@@ -35,8 +36,8 @@ const unheardByChubby = (server: NodeId, from: number, to: number) =>
 const restartOf = (servers: readonly NodeId[], at: number) => crashOf(servers, PERIOD / 100)(at);
 
 const slowLink = (server: NodeId, service: NodeId, delay: number, window: readonly [number, number]) => [
-  lab.taking({ from: server, to: service, window }, delay),
-  lab.taking({ from: service, to: server, window }, delay),
+  filters.delay({ from: server, to: service, window }, delay),
+  filters.delay({ from: service, to: server, window }, delay),
 ];
 
 /** What happens to the messages between a server and a service, and for how many leases. */
