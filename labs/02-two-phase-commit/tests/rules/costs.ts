@@ -1,6 +1,6 @@
 /**
  * The cost of a transaction in the absence of faults. The worlds for these rules run one transaction at a time and
- * delay no message, so nothing needs to be sent twice.
+ * deliver every message within Δ, so nothing needs to be sent twice.
  */
 
 import { entry, type Fold, type NodeId, own, type Ref, showName, typed, Violation, violationKind } from '#course';

@@ -178,6 +178,27 @@ const stalledCommit = commit.sweep({
   },
 });
 
+const earlyInquiries = testsOf('B', lab.playedProtocol).sweep({
+  id: 'early-inquiries',
+  title: 'a played participant asks your coordinator for the decision, while the other vote is on its way',
+  properties: [...lab.commitRules, lab.decidesInTime],
+  dimensions: { 'the first asks after, in Δ': [3, 5], 'the other vote takes, in Δ': [3.5, 5.5, lab.patience + 1] },
+  skips: (it) => it['the other vote takes, in Δ'] < it['the first asks after, in Δ'],
+  world({ 'the first asks after, in Δ': patience, 'the other vote takes, in Δ': takes }) {
+    const played = lab.playedIds(2);
+    const manner = { timeout: patience * delay, asksWriters: false, forgetsCommits: true, lockedAt: {} };
+    const healAt = START + (takes + 1) * delay;
+    const plan = {
+      nodes: lab.castOf(played, {}, delay, (node) => (node === 'c' ? undefined : manner)),
+      network: { delay: delay / 10, filters: [filters.delay({ from: 's2', type: 'vote' }, takes * delay)] },
+      healAt,
+      until: healAt + (lab.settle + lab.patience) * delay,
+    };
+    const work = Object.fromEntries(played.map((node) => [node, [add(`${node}.a`, 1)]]));
+    return { plan: disturbed(plan, begins(START, 't1', work)) };
+  },
+});
+
 // ── While a condition lasts ─────────────────────────────────────────────────────────────────────────────────────────
 
 const steadyLoad = commit.sweep({
@@ -334,6 +355,7 @@ const withoutCoordinator = recovery.sweep({
 export const bankSweeps = [
   shortTransactions,
   stalledCommit,
+  earlyInquiries,
   steadyLoad,
   lastingConditions,
   crashPoints,
