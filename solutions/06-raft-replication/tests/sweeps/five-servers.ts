@@ -10,7 +10,7 @@ export const { workload: playedWorkload } = typed<
 export const IDS = ['s1', 'p1', 'p2', 'p3', 'p4'];
 /** Long enough for a request and its reply, in ms. */
 export const GAP = 10;
-/** By this time even a slow s1 has timed out and asked for votes, and a punctual one has done so only once. In ms. */
+/** By this time almost any s1 has timed out and asked for votes, and a punctual one has done so only once. In ms. */
 export const CAMPAIGN = 3.5 * raft.INTERVAL + 2.5 * raft.DELAY;
 
 /** The shrinker removes no server that another's options name. In a smaller cluster, their messages are not legal. */

@@ -121,9 +121,11 @@ function busy({ servers, load, 'requests per interval': rate, ...options }: Busy
   const delay = interval / 50;
   const won = wonAt(TIMEOUT, interval, delay);
   const request = commandFrom(raft.LATECOMER);
+  // In most designs that is just after a heartbeat, so the next one comes too late to rescue the command.
+  const askedAt = won + 3.1 * interval;
   return smallCluster({
     nodes: raft.servers([{ ...options, ...raft.timeout(TIMEOUT) }, ...times(servers - 1, () => options)]),
-    requests: [firstCommand(won), { at: won + 2.6 * interval, node: 's1', request }],
+    requests: [firstCommand(won), { at: askedAt, node: 's1', request }],
     delay,
     healAt: won,
     closing: [commandFrom('ann'), readFrom('last')],

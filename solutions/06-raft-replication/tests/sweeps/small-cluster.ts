@@ -25,8 +25,8 @@ export const requestKinds = [
   { name: 'read', requestFrom: readFrom },
 ];
 
-/** When even a slow s1 has won, in ms. It may count ticks, and may defer its vote requests. */
-export const wonAt = (timeout: number, interval: number, delay: number): number => timeout + 1.5 * interval + 3 * delay;
+/** When even a slow s1 has won, in ms. Its timeout may be half an interval late, and its vote requests 1.5 more. */
+export const wonAt = (timeout: number, interval: number, delay: number): number => timeout + 2 * interval + 3 * delay;
 
 /** A leader may drop reads until it has committed an entry. */
 export const firstCommand = (at: number): Asked => ({ at, node: 's1', request: commandFrom('first') });
