@@ -1,10 +1,12 @@
 /**
- * One valid request, while a server that it does not need is down. Nothing heals, and neither the operator nor a client
- * asks twice, so nothing rescues a leader that waits for that server or forgets a client.
+ * One valid request, while a server that it does not need is down or commands keep arriving. Nothing heals, and neither
+ * the operator nor a client asks twice, so nothing rescues a leader that waits for either to end, or forgets a client.
  */
 import {
   type AnyProperty,
+  conditions,
   crashOf,
+  type Disturbed,
   disturbed,
   endsOf,
   type NodeId,
@@ -47,6 +49,9 @@ function isOwed({ voters, request: order, down }: Case): boolean {
   return raft.isQuorum(next, (id) => id !== down) && !(down === 's4' && raft.isVoter(next, down));
 }
 
+/** The names of the clients of a steady load start with this. Nobody waits for their replies. */
+const LOAD_CLIENT = 'load-';
+
 interface Asking {
   readonly demand: raft.Demand;
   /** The answers that are still to come. */
@@ -65,24 +70,45 @@ function askingOnce(order: Order, id: number) {
       return { state, requests: asked.map(({ at, ...it }) => ({ ...it, after: at })) };
     },
     onOutput(state, _, output) {
-      const isAwaited = output.type === 'reply' || (output.type === 'changed' && output.id === id);
+      const isReply = output.type === 'reply' && !output.client.startsWith(LOAD_CLIENT);
+      const isAwaited = isReply || (output.type === 'changed' && output.id === id);
       return { state: isAwaited ? { ...state, awaited: state.awaited - 1 } : state };
     },
   });
 }
 
-function withoutOne({ voters, request, down }: Case, checkQuorum: boolean, id = 1): PlannedWorld {
+const UNTIL = IN_OFFICE + (raft.REPLY_WITHIN + 1) * TIMEOUT;
+
+/** The condition begins just before the request, in ms. */
+const BEGINS = IN_OFFICE + ASKS_AFTER - raft.DELAY;
+
+function askedOnce(
+  { voters, request }: Omit<Case, 'down'>,
+  condition: Partial<Disturbed>,
+  checkQuorum: boolean,
+  id = 1,
+): PlannedWorld {
   const setups = { all: { checkQuorum }, s1: raft.timeout(TIMEOUT) };
   const plan = {
     nodes: raft.machines('s1 s2 s3 s4 s5', configurationOf(voters), setups),
     network: { delay: raft.DELAY },
     requests: [{ at: TIMEOUT + raft.INTERVAL, node: 's1', request: raft.put('ann', 1, 'a') }],
-    until: IN_OFFICE + (raft.REPLY_WITHIN + 1) * TIMEOUT,
+    until: UNTIL,
     endsWhen: endsWhen<Asking>({ holds: (_, { awaited }) => awaited <= 0, for: 0 }),
   };
-  const crash = crashOf([down])(IN_OFFICE + ASKS_AFTER - raft.DELAY);
-  return { plan: disturbed(plan, crash), workload: askingOnce(request, id) };
+  return { plan: disturbed(plan, condition), workload: askingOnce(request, id) };
 }
+
+const withoutOne = (it: Case, checkQuorum: boolean, id?: number) =>
+  askedOnce(it, crashOf([it.down])(BEGINS), checkQuorum, id);
+
+/** Just faster than replies, so some entry is always uncommitted, but one entry per reply hardly falls behind. */
+const steadyLoad = conditions.steadyLoad(1.98 * raft.DELAY, (nth) => ({
+  node: 's1',
+  request: raft.put(`${LOAD_CLIENT}${nth}`, 1, 'x', `key${nth}`),
+}));
+
+const JOINT_DEADLINE = raft.PROMOTION + 10 * TIMEOUT + raft.CHANGE;
 
 const withDeadline = (rules: readonly AnyProperty[], ms: number) => [
   ...withAnswers(whileItLasts(rules)),
@@ -108,7 +134,7 @@ export const deadlineSweeps: readonly Test[] = [
   testsOf('D', raft.protocol).sweep({
     id: 'joint-change-while-one-is-down',
     title: 'the operator and some clients ask once, while a server that the joint change does not need is down',
-    properties: withDeadline(raft.stormRules.D, raft.PROMOTION + 10 * TIMEOUT + raft.CHANGE),
+    properties: withDeadline(raft.stormRules.D, JOINT_DEADLINE),
     dimensions: {
       voters: ['s1 s2 s3'],
       request: ['s1', 's1 s2', 's1 s4', 's1 s2 s4', 's1 s2 s3 s4'].map(reconfigure),
@@ -116,5 +142,13 @@ export const deadlineSweeps: readonly Test[] = [
     },
     skips: (it) => !isOwed(it),
     world: (it) => withoutOne(it, true),
+  }),
+
+  testsOf('D', raft.protocol).sweep({
+    id: 'joint-change-under-load',
+    title: 'the operator asks once for other voters, while commands keep arriving faster than replies',
+    properties: withDeadline(raft.stormRules.D, JOINT_DEADLINE),
+    dimensions: { voters: ['s1 s2'], request: ['s1', 's1 s4', 's1 s2 s4'].map(reconfigure) },
+    world: (it) => askedOnce(it, steadyLoad.during(BEGINS, BEGINS + JOINT_DEADLINE + raft.INTERVAL), true),
   }),
 ];

@@ -35,7 +35,7 @@ export const orderAt = (at: number, order: Order, id: number): RequestPlan<raft.
   ...clientsAt(at + raft.DELAY / 2, `${id}`),
 ];
 
-/** What the ranges and features of `domain.ts` see. */
+/** What the ranges and features of `domain.ts` see. It covers the orders, so a case's own load is not counted. */
 export const demandOf = (orders: readonly Order[], firstId = 1): raft.Demand => ({
   kinds: orders.map((order) => {
     const request = order.withId(0);

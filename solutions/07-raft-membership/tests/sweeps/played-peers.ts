@@ -57,7 +57,8 @@ export function amongPlayed(
   return {
     plan: {
       nodes: [judged as NodePlan, ...played], // one id gives one plan
-      network: { delay: raft.DELAY },
+      // On other links, a leader that forgoes batches would send only the first entry of each.
+      network: { delay: raft.DELAY, fifo: true },
       until: 50 * TIMEOUT,
       endsWhen: endsWhen<Playing>({ holds: (_, { isOver }) => isOver, for: TIMEOUT + raft.MOMENT }),
     },

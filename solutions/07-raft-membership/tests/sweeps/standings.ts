@@ -82,6 +82,9 @@ const transferVote: Kind = {
   },
 };
 
+/** A successor from the past that is still campaigning. Its log keeps nobody from electing s1. */
+const staleVote: Kind = { ...transferVote, of: (term, sender) => ({ ...transferVote.of(sender.led, sender), term }) };
+
 const heartbeat: Kind = { name: 'appendEntries', of: (term) => raft.heartbeat(term) };
 const timeoutNow: Kind = { name: 'timeoutNow', of: (term) => ({ type: 'timeoutNow', term }) };
 const snapshot: Kind = {
@@ -170,7 +173,7 @@ function* play(it: Case, replies: readonly Kind[], requests: readonly Kind[]): P
   // These change neither its term nor its role.
   for (const kind of [...replies, ...requests]) yield* peers.sendOld(kind, sender);
   for (const kind of replies) yield* peers.send(kind, sender);
-  if (requests.includes(transferVote)) yield* peers.send(transferVote, sender);
+  if (requests.includes(transferVote)) yield* peers.send(staleVote, sender);
 
   for (const kind of replies) {
     yield* peers.send(kind, sender, ahead);
