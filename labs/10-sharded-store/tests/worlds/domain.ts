@@ -43,6 +43,10 @@ export const features: Features<StoreTypes> = {
   ),
   'repeated messages': someFilter(({ then }) => then.kind === 'duplicate'),
   'slow messages': someFilter(({ then }) => ['deliver', 'reorder', 'hold'].includes(then.kind)),
+  'steady slowness': someFilter(
+    ({ then, chance }, period) =>
+      then.kind === 'deliver' && chance === undefined && typeof then.delay === 'number' && then.delay > period / 10,
+  ),
   'a long outage': someFilter(
     ({ then, window: [from, to] = [0, 0], chance }, period) =>
       then.kind === 'drop' && chance === undefined && to - from >= LONG_OUTAGE * period,
@@ -55,6 +59,6 @@ export const features: Features<StoreTypes> = {
   'the most shards': atEnd('shards', 'to'),
 };
 
-/** For a storm: the names of all features but those that it `lacks`. */
+/** For a storm: the names of all features but those that it `lacks`. Only the sweeps have steady slowness. */
 export const featuresExcept = (lacks: { readonly [name: string]: boolean }): string[] =>
-  Object.keys(features).filter((name) => !lacks[name]);
+  Object.keys(features).filter((name) => !lacks[name] && name !== 'steady slowness');

@@ -49,6 +49,23 @@ const outageInMove = B.tests.sweep({
   },
 });
 
+const slowNodeInMove = store.testsFor('B', false).sweep({
+  id: 'each-slow-node-in-move',
+  title: 'one node is slow but steady while shard a moves to g2 and back, and a client writes to it',
+  properties: store.rulesFor('B', { hasMoves: true }, false),
+  dimensions: { 'slow node': ['g1', 'g2', 'o1', 'c1'], 'its delay in periods': [0.4, 1.5] },
+  world(it) {
+    const timeline = smallStore(SLOW);
+    const from = timeline.time;
+    perform(timeline, moves('a', 'g2'), runs('c1', append('a/x')));
+    timeline.startNextMove('a', 'g1');
+    timeline.startNext('c1', [append('a/y')]);
+    timeline.time += 12 * it['its delay in periods'];
+    timeline.impose(conditions.slow(it['slow node'], it['its delay in periods'] * PERIOD), from);
+    return timeline.sweepWorld(false);
+  },
+});
+
 /** After `unknown`, a client has two transactions under way. One that never gives up gets no second one here. */
 const abandonedCommits = C.tests.sweep({
   id: 'each-abandoned-commit',
@@ -107,4 +124,4 @@ const waitingMoves = D.tests.sweep({
   },
 });
 
-export const lastingConditions = [outageInMove, abandonedCommits, changeInOutage, waitingMoves];
+export const lastingConditions = [outageInMove, slowNodeInMove, abandonedCommits, changeInOutage, waitingMoves];

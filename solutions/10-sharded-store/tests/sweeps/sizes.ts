@@ -14,7 +14,7 @@ const shortTransactions = C.tests.sweep({
   title: 'a transaction of two or three ops has two shards to itself',
   properties: [...C.properties, store.noNeedlessAborts],
   dimensions: { ops: sequencesOf(opsOn('a/x', 'b/x'), 2, 3), 'owner of b': ['g1', 'g2'] },
-  // Swapping the shards makes no difference, and one shard alone belongs to part A.
+  // To save time, all begin on the same shard. One shard alone belongs to part A.
   skips: ({ ops }) => ops[0]?.op.key !== 'a/x' || ops.every(({ op }) => op.key === 'a/x'),
   world(it) {
     const both = [append('a/x'), append('b/x')];

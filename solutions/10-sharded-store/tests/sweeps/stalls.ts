@@ -2,11 +2,12 @@
  * Messages of a commit or a move stall, and other things happen meanwhile. Students design their own messages, so a
  * stall names only links, times and requests. All times are in periods.
  */
-import { type NodeId, times } from '#course';
+import { type NodeId, sequencesOf, times } from '#course';
 import * as store from '#lab/10-sharded-store';
 import { threeGroups } from '../scenarios/changes.ts';
 import { betweenGroups, groups, HOP, type Timeline } from '../timeline.ts';
 import {
+  B,
   commit,
   D,
   FAST,
@@ -183,4 +184,26 @@ const unconfirmedMoves = D.tests.sweep({
   },
 });
 
-export const stalls = [stalledHops, replacedKeys, unreachableGroups, unconfirmedMoves];
+/** This includes the pointless moves, to the group that has the shard. */
+const pairsOfMoves = B.tests.sweep({
+  id: 'each-pair-of-moves',
+  title: 'two operators move shard a, one after the other, and then the messages of the first move arrive again',
+  properties: B.properties,
+  dimensions: { 'from g1, it is asked to move to': sequencesOf(groups, 2, 2) },
+  world({ 'from g1, it is asked to move to': [first = '', second = ''] }) {
+    const timeline = smallStore(HOP);
+    const start = timeline.time;
+    perform(timeline, moves('a', first));
+    // The operator has to ask again, perhaps another group.
+    timeline.time += 2;
+    timeline.cut({ to: 'o1' }, 'lost', start);
+    timeline.time += 2;
+    const end = timeline.time;
+    timeline.startMove('a', second, 'o2');
+    timeline.time += 3;
+    timeline.replay(start - HOP, end, { to: groups });
+    return B.finish(timeline);
+  },
+});
+
+export const stalls = [stalledHops, replacedKeys, unreachableGroups, unconfirmedMoves, pairsOfMoves];
