@@ -35,6 +35,7 @@ import {
   stalledExchanges,
 } from './sweeps/exchanges.ts';
 import { lastingRumours, rumourSequences } from './sweeps/rumours.ts';
+import { distantStamps } from './sweeps/stamps.ts';
 
 export const hiddenTests: readonly Test[] = [
   // A. Direct mail
@@ -46,6 +47,7 @@ export const hiddenTests: readonly Test[] = [
   burstStorms.mail,
   scriptedStorms.mail,
   ...sizes.mail,
+  distantStamps,
   // B. Anti-entropy
   ...exchangeScenarios,
   ...crashScenarios,

@@ -19,7 +19,7 @@ import {
 import type { CertificateOptions, Entry, Stamp } from '../../messages.ts';
 import { itemBlocked, wrongAwakening } from '../causes/certificates.ts';
 import { type CertificateTypes, isScripted } from '../protocol.ts';
-import { compare, entriesOf, type KeyAt, partOf, table } from './entries.ts';
+import { entriesOf, type KeyAt, partOf, table } from './entries.ts';
 
 const { property } = typed<CertificateTypes>();
 
@@ -69,19 +69,20 @@ function noteDeletion(state: Lives, key: string, at: Millis, ref: Ref): void {
   remember(state, key, at);
 }
 
-function noteStamp({ deleted, nodes }: Lives, key: string, stamp: Stamp): void {
+function noteStamp({ deleted }: Lives, key: string, stamp: Stamp): void {
   const deletion = deleted[key];
-  if (deletion !== undefined && (!deletion.stamp || compare(stamp, deletion.stamp, nodes) > 0)) deletion.stamp = stamp;
+  if (deletion !== undefined && (!deletion.stamp || stamp.time > deletion.stamp.time)) deletion.stamp = stamp;
 }
 
 /** An item awakens a certificate if it has an earlier stamp and arrives after τ₁. The site need not report this. */
 function maybeAwakened(state: Lives, { key, stamp }: Entry, at: Millis): void {
-  const { deleted, moments, nodes, retention, tau1 } = state;
+  const { deleted, moments, retention, tau1 } = state;
   const deletion = deleted[key];
   if (deletion === undefined || at <= deletion.at + tau1 - grace) return;
   // Without retention sites, only a certificate that is just being discarded can awaken.
   if (retention === 0 && !moments[key]?.some((it) => Math.abs(it + tau1 - at) <= grace)) return;
-  if (deletion.stamp !== undefined && compare(stamp, deletion.stamp, nodes) >= 0) return;
+  // Only `last-writer-wins` judges who wins a tie, so here the item may be the loser.
+  if (deletion.stamp !== undefined && stamp.time > deletion.stamp.time) return;
   remember(state, key, at);
 }
 

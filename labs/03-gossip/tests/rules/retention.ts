@@ -22,7 +22,7 @@ import type { CertificateStatus, Entry, Stamp } from '../../messages.ts';
 import { certificateNotKept } from '../causes/certificates.ts';
 import type { CertificateTypes } from '../protocol.ts';
 import { grace, type Lifetimes } from './certificates.ts';
-import { changeOf, compare, described, entriesOf, type KeyAt, partOf, ruleOf, type Told, table } from './entries.ts';
+import { changeOf, described, entriesOf, type KeyAt, partOf, ruleOf, type Told, table } from './entries.ts';
 import { accurateReports } from './reports.ts';
 
 const { property } = typed<CertificateTypes>();
@@ -31,6 +31,8 @@ const { property } = typed<CertificateTypes>();
 interface Slot {
   /** An upper bound on the site's stamp. 'unknown': it received a change request and has stored nothing since. */
   stamp: Stamp | 'none' | 'unknown';
+  /** When it met a stamp that ties with that one, unless it has since shown which of the two it keeps. */
+  tiedAt: number | null;
   /** An upper bound on its activation timestamp. */
   latest: number;
   /**
@@ -53,7 +55,7 @@ interface Retention extends Lifetimes {
 }
 
 const slotOf = ({ slots }: Retention, site: NodeId, key: string): Slot =>
-  entry(slots[site] ?? {}, key, { stamp: 'none', latest: 0, sure: null });
+  entry(slots[site] ?? {}, key, { stamp: 'none', tiedAt: null, latest: 0, sure: null });
 
 const isActive = ({ tau1 }: Retention, activated: number, now: Millis): boolean => now < activated + tau1 - grace;
 
@@ -61,28 +63,37 @@ const isActive = ({ tau1 }: Retention, activated: number, now: Millis): boolean 
 const required = (state: Retention, { sure }: Slot, now: Millis): Slot['sure'] =>
   sure !== null && isActive(state, sure.activated + (sure.retains ? state.tau2 : 0), now) ? sure : null;
 
-/** Positive if the stamp is later than the slot's. */
-const order = ({ nodes }: Retention, stamp: Stamp, slot: Slot): number =>
-  slot.stamp === 'none' ? 1 : slot.stamp === 'unknown' ? -1 : compare(stamp, slot.stamp, nodes);
+/** How the stamp compares with the slot's. Only `last-writer-wins` judges who wins a tie, so here either may. */
+function order(stamp: Stamp, { stamp: own }: Slot): 'earlier' | 'same' | 'tied' | 'later' {
+  if (own === 'none') return 'later';
+  if (own === 'unknown' || stamp.time < own.time) return 'earlier';
+  if (stamp.time > own.time) return 'later';
+  return stamp.site === own.site ? 'same' : 'tied';
+}
 
 /** The site sends this entry, or receives it. */
 function sees(
   state: Retention,
   seen: Entry,
-  { node, at, ref }: Facts<CertificateTypes>['send'] | Facts<CertificateTypes>['deliver'],
+  fact: Facts<CertificateTypes>['send'] | Facts<CertificateTypes>['deliver'],
 ): void {
+  const { node, at, ref } = fact;
   const { key, value, stamp, activated = 0, sites = [] } = seen;
   const slot = slotOf(state, node, key);
   const now = toMillis(at);
-  if (order(state, stamp, slot) > 0) Object.assign(slot, { stamp, sure: null });
+  if (order(stamp, slot) === 'later') Object.assign(slot, { stamp, tiedAt: null, sure: null });
+  if (order(stamp, slot) === 'tied') Object.assign(slot, { tiedAt: now, sure: null });
+  // A site may answer a message before it merges that message's entries, so only a later message shows the winner.
+  if (order(stamp, slot) === 'same' && 'to' in fact && now > (slot.tiedAt ?? now)) slot.tiedAt = null;
   if (value !== null) return;
   slot.latest = Math.max(slot.latest, activated);
-  if (order(state, stamp, slot) === 0 && isActive(state, activated, now) && activated > (slot.sure?.activated ?? -1))
+  const isKept = order(stamp, slot) === 'same' && slot.tiedAt === null;
+  if (isKept && isActive(state, activated, now) && activated > (slot.sure?.activated ?? -1))
     slot.sure = { activated, retains: sites.includes(node), since: now, ref };
 }
 
-function noteStored(state: Retention, slot: Slot, stamp: Stamp): void {
-  if (order(state, stamp, slot) !== 0) Object.assign(slot, { stamp, sure: null });
+function noteStored(slot: Slot, stamp: Stamp): void {
+  if (order(stamp, slot) !== 'same') Object.assign(slot, { stamp, tiedAt: null, sure: null });
 }
 
 /** An item has arrived. If the certificate could be either active or dormant, both activations are acceptable. */
@@ -214,12 +225,12 @@ const kept: Property<Retention, CertificateTypes> = {
       if (output.type !== 'stored') return state;
       const slot = slotOf(state, node, output.key);
       const sure = required(state, slot, toMillis(at));
-      if (sure !== null && order(state, output.stamp, slot) < 0)
+      if (sure !== null && order(output.stamp, slot) === 'earlier')
         return new Violation(
           { facts: [sure.ref, ref] },
           olderStored({ node, key: output.key, activated: sure.activated, older: output }),
         );
-      noteStored(state, slot, output.stamp);
+      noteStored(slot, output.stamp);
       return state;
     },
   },
@@ -247,7 +258,7 @@ export const certificatesAreCounted = property<Retention>({
       return state;
     },
     output(state, { node, value: output }) {
-      if (output.type === 'stored') noteStored(state, slotOf(state, node, output.key), output.stamp);
+      if (output.type === 'stored') noteStored(slotOf(state, node, output.key), output.stamp);
       return state;
     },
     status(state, { node, after, at, ref }) {

@@ -56,7 +56,8 @@ export function whileConverging({ plan, workload: owed }: PlannedWorld): Planned
   const requests: readonly WorkloadRequest[] = owed?.init().requests ?? [];
   const asked = requests.map(({ request }) => request as GossipTypes['request']);
   const keys = new Set(asked.flatMap((it) => (it.type === 'get' ? [it.key] : []))).size;
-  const lastCycle = Math.max(0, ...asked.flatMap((it) => (it.type === 'cycle' ? [it.n] : [])));
+  const planned = (plan.requests ?? []).map(({ request }) => request as GossipTypes['request']);
+  const lastCycle = Math.max(0, ...[...planned, ...asked].flatMap((it) => (it.type === 'cycle' ? [it.n] : [])));
   const options = plan.nodes[0]?.options as AntiEntropyOptions & Partial<RumourOptions>; // the same at all sites
   const { cycles, period, antiEntropy } = options;
   const roundMs = cycles === 'world' ? turn : cyclesPerRound * period;

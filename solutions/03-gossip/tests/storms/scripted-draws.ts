@@ -34,7 +34,19 @@ export function instants(draw: Draw, count: number, gap: number): number[] {
 }
 
 /** Where a program that keeps times in too few bits, or compares them as strings, goes wrong. */
-const boundaries = [0, 10, 100, 256, 1000, 2 ** 16, 2 ** 31, 2 ** 32, 10 ** 12, promises.clock.to, promises.times.to];
+export const boundaries = [
+  0,
+  10,
+  100,
+  256,
+  1000,
+  2 ** 16,
+  2 ** 31,
+  2 ** 32,
+  10 ** 12,
+  promises.clock.to,
+  promises.times.to,
+];
 
 /**
  * Updates made at the scripted sites, in the order of their times, which cross one of the boundaries. Each key comes
