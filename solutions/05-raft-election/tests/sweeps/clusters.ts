@@ -41,14 +41,10 @@ const timesAt = (electionTimeoutMin: number, electionTimeoutMax: number, heartbe
   options: { electionTimeoutMin, electionTimeoutMax, heartbeatInterval },
 });
 
-const outages = {
-  times: [
-    timesAt(timeoutMin.from, timeoutMax.from, heartbeat.from),
-    timesAt(timeoutMin.to, timeoutMax.to, heartbeat.from),
-    timesAt(timeoutMin.to, timeoutMax.to, heartbeat.to),
-  ],
-  servers: [1, 2],
-};
+const shortest = timesAt(timeoutMin.from, timeoutMax.from, heartbeat.from);
+const longest = timesAt(timeoutMin.to, timeoutMax.to, heartbeat.to);
+
+const outages = { times: [shortest, timesAt(timeoutMin.to, timeoutMax.to, heartbeat.from), longest], servers: [1, 2] };
 const outageTitle = 'with the shortest and the longest times, the last server is down for dozens of timeouts';
 
 function outage(servers: number, setup: raft.Setup & { readonly electionTimeoutMax: number }): PlannedWorld {
@@ -79,6 +75,17 @@ export const clusterSweeps: readonly Test[] = [
     world({ condition, 'duration in ms': duration }) {
       const nodes = raft.cluster(...TIMEOUTS.map((ms) => ({ ...raft.timeout(ms), ...bothOptions })));
       return world(nodes, LONGEST, condition, LONGEST, LONGEST + duration);
+    },
+  }),
+
+  raft.partB.sweep({
+    id: 'idle-cluster',
+    title: 'with the shortest and the longest times, nothing disturbs a cluster',
+    properties: raft.earlierParts,
+    dimensions: { times: [shortest, longest], servers: [2, 3, 5] },
+    world({ times: { options }, servers }) {
+      const max = options.electionTimeoutMax;
+      return world(raft.cluster(...repeated(options, { times: servers })), max, conditions.idle, 0, 2 * max);
     },
   }),
 

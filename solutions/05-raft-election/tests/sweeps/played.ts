@@ -118,6 +118,18 @@ const rivalAsks = [
 const logOf = (length: number, term: number) => repeated(term, { times: length });
 
 export const playedSweeps: readonly Test[] = [
+  raft.partC.sweep({
+    id: 'longest-logs',
+    title: 'a server whose log is almost as long as it may be is asked for its vote by a candidate with a similar one',
+    properties: inAnyRun,
+    dimensions: { 'p3’s length minus that of s1': [-1, 0, 1], 'p3’s last term minus that of s1': [-1, 0, 1] },
+    world(it) {
+      const length = raft.promises.entries.to - 1;
+      const rivalLog = logOf(length + it['p3’s length minus that of s1'], 2 + it['p3’s last term minus that of s1']);
+      return world([asksForVote('p3', 'a newer term')], {}, { log: logOf(length, 2), rivalLog });
+    },
+  }),
+
   raft.partD.sweep({
     id: 'again-and-again',
     title: 'in each state, the same thing happens to a server again and again; with preVote, checkQuorum or both',
