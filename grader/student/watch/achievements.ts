@@ -36,7 +36,7 @@ export const failureEntries = (lab: string, failed: readonly TestResult[]): Logb
         kind !== 'property-test' &&
         why !== 'not-run' &&
         why !== 'flood' &&
-        (verdict !== 'todo' || (failingSeed ?? 1) > 1),
+        (verdict !== 'todo' || kind === 'sweep' || (failingSeed ?? 1) > 1),
     )
     .map(({ id, kind, failingSeed }) => ({
       kind: 'failed',

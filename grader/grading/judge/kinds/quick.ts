@@ -40,7 +40,7 @@ export function shareOf(job: LabJob, test: Test, runs: number): Share | undefine
       return { size: hasFailed ? size + 1 : size };
     }
     case 'sweep':
-      if (isNamed || failed?.seed === null || job.seed !== undefined) return undefined;
+      if (isNamed || failed?.seed === null || job.seed !== undefined || job.runs !== undefined) return undefined;
       return { size: (stated ?? 0) + (hasFailed ? 1 : 0) };
     case 'statistical-test': {
       const isLimited = job.seed !== undefined || job.runs !== undefined;

@@ -52,4 +52,5 @@ test('a quick run leaves it out, except for a case that has failed before', asyn
   expect((await grade(WRONG, { quick: true, failedBefore })).result.runs).toEqual({ tried: 1, failed: 1 });
   expect((await grade(undefined, { quick: true, failedBefore })).result.runs).toEqual({ tried: 1, failed: 0 });
   expect((await grade(undefined, { quick: true, test: 'outages' })).result.runs.tried).toBe(8);
+  expect((await grade(undefined, { quick: true, runs: 3 })).result.runs.tried).toBe(3);
 });
