@@ -1,10 +1,13 @@
 /** What `check` demands of a skeleton, and of the tests that a solution passes, in made-up reports. */
 import { expect, test } from 'vitest';
 import { sampleReport } from '#dev/sample-reports';
+import { outages } from '#dev/swept-lab';
 import { sampleManifest } from '../../cli/fakes.fixture.ts';
 import type { Asked } from '../../grading/judge/api.ts';
 import type { TestResult } from '../../grading/judge/report.ts';
-import { checkSkeleton, checkSolution } from './check-correct.ts';
+import { loadManifest } from '../../grading/loader/load-manifest.ts';
+import { loadVariants } from '../../grading/loader/load-variants.ts';
+import { checkAlternative, checkSkeleton, checkSolution } from './check-correct.ts';
 
 const perfect = sampleReport({});
 
@@ -57,6 +60,23 @@ test('a model check must finish in the full run', async () => {
   expect(await problemsOf(() => modelCheck(false))).toEqual([expect.stringContaining('the search did not finish')]);
   const undecided = { ...modelCheck(false), why: 'undecided', because: 'It never rests.' } as const;
   expect(await problemsOf(() => undecided)).toEqual([expect.stringContaining('is undecided. It never rests.')]);
+});
+
+test('an alternative must pass the sweeps, although its quick run leaves them out', async () => {
+  const lab = '00-warm-up';
+  const problems: string[] = [];
+  const failing = { ...perfect.tests[0]!, id: outages.id, because: 'It gave up.', runs: { tried: 8, failed: 1 } };
+  await checkAlternative(
+    {
+      manifest: loadManifest(lab),
+      tests: [outages],
+      isFull: false,
+      grade: async (_, { quick }) => (quick ? perfect : { ...perfect, tests: [failing] }),
+      say: (ok, text) => void (ok || problems.push(text)),
+    },
+    loadVariants(lab).alternatives[0]!,
+  );
+  expect(problems).toEqual([expect.stringContaining('it fails outages (It gave up.)')]);
 });
 
 test.each([

@@ -19,6 +19,9 @@ const intensityMin = { deliveries: 200, faults: 2, runs: 100 } as const;
 /** A test's message budget is at least this many times what a correct program sends in one run. */
 const margins = { solution: 10, alternative: 4 } as const;
 
+/** How many cases of each sweep an alternative runs, unless this is `check --full`. */
+const SAMPLED_CASES = 20;
+
 /** A skeleton fails with a Todo or because of one, never with an exception. Returns its line of verdicts.txt. */
 export async function checkSkeleton(check: LabCheck): Promise<string[]> {
   if (check.isFull) await skeletonRun(check, 'full');
@@ -65,12 +68,23 @@ const whyIncomplete = ({ why, because }: TestResult): string =>
 export async function checkAlternative(check: LabCheck, { id, files }: Alternative): Promise<string[]> {
   const source = { kind: 'alternative', id } as const;
   // In all other tests it is identical to the solution.
-  const tests = affectedTests(check.tests, readProgram(check.manifest.id, source).files, files).map((it) => it.id);
+  const affected = affectedTests(check.tests, readProgram(check.manifest.id, source).files, files);
+  const tests = affected.map((it) => it.id);
   if (tests.length === 0) check.say(false, `alternative ${id}: no test uses the files that it changes`);
   const quick = await reportIfAccepted(check, source, tests, 'quick');
   if (quick === undefined) return [];
+  const sweeps = affected.filter(({ kind }) => kind === 'sweep').map((it) => it.id);
   if (check.isFull) await reportIfAccepted(check, source, tests, 'full');
+  else if (sweeps.length > 0) await checkSweeps(check, source, sweeps);
   return [correctLine(quick)];
+}
+
+/** A quick run leaves the sweeps out, so it would not notice one that refuses a correct design. */
+async function checkSweeps({ grade, say }: LabCheck, source: Extract<ProgramSource, { id: string }>, tests: string[]) {
+  const report = await grade(source, { tests, runs: SAMPLED_CASES });
+  if (typeof report === 'string') return say(false, `alternative ${source.id}: ${report}`);
+  for (const { id, because } of report.tests.filter(({ runs }) => runs.failed > 0))
+    say(false, `${report.program}: it fails ${id} (${because}); see ${gradeCommand(report, `--test ${id}`)}`);
 }
 
 /** The report, if these tests (default: all) give the program full points for the rules that they test. */

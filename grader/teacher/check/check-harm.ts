@@ -51,7 +51,8 @@ export async function checkHarm(check: LabCheck, alternatives: readonly Alternat
 async function checkUncapped({ manifest, grade, say }: LabCheck, { variant, report: caught }: Caught): Promise<void> {
   const { id, isSafe = false } = variant;
   if (!isSafe && (isCapped(caught) || !caught.parts.some(({ uncappedSteps }) => uncappedSteps?.length))) return;
-  const report = await grade(sourceOf(variant), { quick: true });
+  // A cap from a quick run is final, but only a full run shows that there is none.
+  const report = await grade(sourceOf(variant), { quick: !isSafe });
   if (typeof report === 'string') return say(false, `variant ${id}: ${report}`);
   if (isCapped(report)) return say(!isSafe, `variant ${id}: it is capped${isSafe ? ', but marked "Safe."' : ''}`);
   const part = report.parts.find(({ uncappedSteps }) => uncappedSteps?.length);

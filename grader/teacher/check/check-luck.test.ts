@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { outages } from '#dev/swept-lab';
 import { drawFrom } from '../../engine/base/draw.ts';
 import { allTests, type Storm, type Sweep, type Test } from '../../grading/course/suite.ts';
+import type { GradeReport } from '../../grading/judge/report.ts';
 import { programLoader } from '../../grading/judge/runs/correct-programs.ts';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
 import { loadSuite } from '../../grading/loader/load-suite.ts';
@@ -25,6 +26,10 @@ test('a bug that a grading may well miss is not certain, and one that it hardly 
   expect(shareCertain([storm(6)], 1)).toBe(1);
   expect(shareCertain([storm(2)], 1)).toBe(1);
   expect(shareCertain([storm(6)], 0.2)).toBeLessThan(0.02);
+});
+
+test('failures among the first seeds, for which a variant was chosen, are no evidence', () => {
+  expect(missIn([storm(100)], () => (seed) => seed <= 20)).toBe(1);
 });
 
 test('several storms add up', () => {
@@ -56,6 +61,34 @@ test('a variant must not depend on the seeds of its storm', async () => {
   expect(await problemsIn(itsStorm)).toEqual([]);
   expect(await problemsIn(oneRun)).toEqual([[false, expect.stringContaining('miss that it violates every-question')]]);
   expect(await problemsIn(oneRun, outages)).toEqual([]);
+});
+
+test('a scenario makes a catch certain, but only of the rule that it violates', async () => {
+  const scenarios = tests.filter(({ kind }) => kind === 'scenario');
+  const problemsOf = (id: string, breaks: string) => {
+    const named = { ...loadVariants(lab).variants.find((it) => it.id === id)!, caughtBy: oneRun.id, breaks };
+    return linesOf([oneRun, ...scenarios], (check) => checkLuck(named, check, load));
+  };
+  expect(await problemsOf(variant.id, variant.breaks)).toEqual([]);
+  expect(await problemsOf(variant.id, 'answered-once')).toHaveLength(1);
+});
+
+test('a later part does not count, because a course need not assign it', async () => {
+  const later = { ...outages, part: 'C' };
+  expect(await linesOf([oneRun, later], (check) => checkLuck(variant, check, load))).toHaveLength(1);
+});
+
+test('with --full, a statistical test must catch its variant with other course keys too', async () => {
+  const named = { id: variant.caughtBy, kind: 'statistical-test' } as Test;
+  const reportOf = (verdict: string) =>
+    ({ parts: [{ properties: [{ id: variant.breaks, verdict }], charges: [] }], tests: [] }) as unknown as GradeReport;
+  const problemsIfMissedBy = (ending: string) => {
+    const grade: LabCheck['grade'] = async (_, { official }) =>
+      reportOf(official?.key.endsWith(ending) ? 'passed' : 'violated');
+    return linesOf([named], (check) => checkLuck(variant, { ...check, isFull: true, grade }, load));
+  };
+  expect(await problemsIfMissedBy('no key')).toEqual([]);
+  expect(await problemsIfMissedBy('7')).toEqual([[false, expect.stringContaining('with 1 of 10 other course keys')]]);
 });
 
 test('a failure of another rule does not count', async () => {

@@ -18,21 +18,12 @@ import { plainPage, sanitised } from '../../views/reports/style.ts';
 import { renderText } from '../../views/reports/text.ts';
 import { causeLines } from './causes.ts';
 import { libertyProblem } from './check-liberties.ts';
-import { type Caught, type LabCheck, rulesIn, sourceOf } from './lab-check.ts';
+import { blames, type Caught, type LabCheck, rulesIn, sourceOf } from './lab-check.ts';
 import { untruthsIn } from './report-invariants.ts';
 import { variantLine } from './verdicts.ts';
 
 /** In lines: the report of one test without its diagrams, and the part of it that must say what went wrong. */
 const reportMax = { lines: 80, untilViolation: 15 } as const;
-
-/** Whether the report blames the program for this rule, or for an exception in a test that judges it. */
-const blames = (report: GradeReport, rule: string): boolean =>
-  rulesIn(report).some(
-    ({ id, verdict, tests }) =>
-      id === rule &&
-      ((verdict !== 'passed' && verdict !== 'not-established') ||
-        report.tests.some((test) => test.verdict === 'threw' && tests.includes(test.id))),
-  );
 
 /** A quick run may stop at an earlier violation of another rule, which leaves the variant's own rule not judged yet. */
 const isCaughtQuickly = ({ breaks, caughtBy }: Variant, report: GradeReport): boolean =>

@@ -33,3 +33,12 @@ export const sourceOf = ({ id }: Variant): ProgramSource => ({ kind: 'variant', 
 
 export const rulesIn = ({ parts }: GradeReport): PropertyResult[] =>
   parts.flatMap(({ properties, charges }) => [...properties, ...charges]);
+
+/** Whether the report blames the program for this rule, or for an exception in a test that judges it. */
+export const blames = (report: GradeReport, rule: string): boolean =>
+  rulesIn(report).some(
+    ({ id, verdict, tests }) =>
+      id === rule &&
+      ((verdict !== 'passed' && verdict !== 'not-established') ||
+        report.tests.some((test) => test.verdict === 'threw' && tests.includes(test.id))),
+  );

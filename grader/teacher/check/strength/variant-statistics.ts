@@ -14,7 +14,7 @@ const medianMax = 5;
 
 export interface JudgedVariant extends Judged {
   readonly variant: Variant;
-  /** The expected number of failing runs in the storm that catches it best. Null if some test always catches it. */
+  /** The expected number of failing runs in all storms together. Null if some test always catches it. */
   readonly failing: number | null;
   /** Points lost on rules that it does not violate. */
   readonly collateral: number;
@@ -30,11 +30,11 @@ export function failingOf(known: Graded, tests: readonly Test[]): number | null 
   const expected = killersOf(known).map((id) => {
     const test = tests.find((one) => one.id === id);
     const { tried, failed } = known.runs[id] ?? { tried: 0, failed: 0 };
-    // Only a storm's runs vary with the seeds. A rule that no run established is missing from all of them.
+    // Only a storm has a rate of failure. A rule that no run established is missing from all of them.
     return test?.kind === 'storm' && failed > 0 ? (failed / tried) * runsOf(test) : Number.POSITIVE_INFINITY;
   });
-  const best = Math.max(0, ...expected);
-  return best === Number.POSITIVE_INFINITY ? null : Math.round(best * 10) / 10;
+  const total = expected.reduce((sum, runs) => sum + runs, 0);
+  return total === Number.POSITIVE_INFINITY ? null : Math.round(total * 10) / 10;
 }
 
 /** Whether the tests that ran are enough to catch the program: it loses points, and not by luck. */
