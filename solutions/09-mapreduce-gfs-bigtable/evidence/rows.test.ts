@@ -54,7 +54,7 @@ test('a get that mixes two instants is shown with both cells, and no others', ()
   });
 });
 
-test('a delete without an answer that takes effect too late: the two gets conflict, and the put between does not', () => {
+test('if an unanswered delete takes effect too late, the two gets are shown, and not the last put', () => {
   const history = historyOf([
     [put('a', 'v1'), 0, 1],
     [remove, 2, null],
