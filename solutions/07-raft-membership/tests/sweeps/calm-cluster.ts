@@ -126,10 +126,10 @@ export function calmCluster(cluster: Cluster, course: Course): PlannedWorld {
   const servers = machines.split(' ');
   const up = servers.filter((id) => id !== lost);
   const timeouts = { electionTimeoutMin: TIMEOUT.min, electionTimeoutMax: TIMEOUT.max };
-  // The other voters start late, so that s1 wins the first election.
+  // The other voters start late, so that s1 wins the first election. A crash at 0 ms could precede the first boot.
   const lateStarts = raft
     .without(configuration.voters, 's1')
-    .map((id) => conditions.down(id).during(0, TIMEOUT.min - 5));
+    .map((id) => conditions.down(id).during(1, TIMEOUT.min - 5));
   const plan = {
     nodes: raft.machines(machines, configuration, { all: { ...timeouts, ...setup } }),
     network: { delay: raft.DELAY },

@@ -1,5 +1,5 @@
 /** One request, while one condition lasts. */
-import { type Condition, conditions, endsOf, type Test, testsOf } from '#course';
+import { type AnyProperty, type Condition, conditions, endsOf, type Test, testsOf } from '#course';
 import * as raft from '#lab/07-raft-membership';
 import { type Cluster, calmCluster, START, TIMEOUT } from './calm-cluster.ts';
 import { clientsAt, type Order, orderAt, promote, reconfigure, remove, transfer } from './orders.ts';
@@ -55,14 +55,12 @@ const withLearner = (voters: string, setup: raft.Setup): Cluster => ({
   setup,
 });
 
-export const conditionSweeps: readonly Test[] = [
+const promotions = (test: { id: string; title: string; properties: AnyProperty[] }, learner: readonly Lasting[]) =>
   testsOf('A', raft.protocol).sweep({
-    id: 'lasting-promotion',
-    title: 'a learner is promoted while it or the other voter is slow or cut off',
-    properties: withAnswers(raft.stormRules.growing),
+    ...test,
     dimensions: {
       voter: [idle, silent('s2')],
-      learner: [slowBy('s3', 1.1), slowBy('s3', 2.5), cut({ to: 's3' })],
+      learner,
       timing: timings,
       maxEntries: endsOf(raft.promises.maxEntries),
     },
@@ -70,7 +68,27 @@ export const conditionSweeps: readonly Test[] = [
     skips: ({ voter, maxEntries }) => voter !== idle && maxEntries > 1,
     world: ({ voter, learner, timing, maxEntries }) =>
       during(withLearner('s1 s2', { maxEntries }), promote('s3'), [voter, learner], timing),
-  }),
+  });
+
+export const conditionSweeps: readonly Test[] = [
+  promotions(
+    {
+      id: 'slow-but-steady-learner',
+      title: 'a slow learner is promoted, and the other voter may be cut off',
+      // No answer is due: the learner does catch up, and the thesis gives it up to ten rounds (§4.2.1).
+      properties: raft.stormRules.growing,
+    },
+    [slowBy('s3', 1.1), slowBy('s3', 2.5)],
+  ),
+
+  promotions(
+    {
+      id: 'lasting-promotion',
+      title: 'a learner that hears nothing is promoted, and the other voter may be cut off',
+      properties: withAnswers(raft.stormRules.growing),
+    },
+    [cut({ to: 's3' })],
+  ),
 
   testsOf('B', raft.protocol).sweep({
     id: 'lasting-transfer',
