@@ -74,3 +74,17 @@ test("a solution waits for the end of the day in the course's time zone, and for
   expect(on('2027-03-10')).toMatchObject({ solutions: [], withheld: new Map([['05-raft-election', '2027-03-10']]) });
   expect(on('2027-03-11').solutions).toEqual(['05-raft-election']);
 });
+
+test.each([
+  ['late: { percentPerDay: 10, days: 1, freeDays: 1 }', /after 1 day\.\n.* 1 free late day .* It is used .* does not/],
+  ['late: { percentPerDay: 10, days: 2, freeDays: 2 }', /after 2 days\.\n.* 2 free late days .* They are .* do not/],
+])('the schedule has the right singulars and plurals for %s', (late, words) => {
+  expect(scheduleOf(load(`results: .\n${late}\nlabs: [{ lab: 00, weight: 1 }]`))).toMatch(words);
+});
+
+test.each([
+  ['A', 'Only the part listed here counts, and its points'],
+  ['A, B', 'Only the parts listed here count, and their points'],
+])('the schedule has the right singulars and plurals for the parts %s', (parts, words) => {
+  expect(scheduleOf(load(`results: .\nlabs: [{ lab: 01, parts: [${parts}], weight: 1 }]`))).toContain(words);
+});

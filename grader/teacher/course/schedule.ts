@@ -21,7 +21,9 @@ export function scheduleOf({ assignments, marks, late, timeZone }: CourseFile): 
     return `| ${cells.join(' | ')} |\n`;
   });
   const sentences: string[] = [];
-  if (assignments.some(({ parts }) => parts))
+  if (assignments.length === 1 && assignments[0]?.parts?.length === 1)
+    sentences.push('Only the part listed here counts, and its points are scaled to 100.');
+  else if (assignments.some(({ parts }) => parts))
     sentences.push('Only the parts listed here count, and their points are scaled to 100.');
   if (late?.days === 0) sentences.push('Late work earns no points.');
   else if (late !== undefined)
@@ -29,7 +31,12 @@ export function scheduleOf({ assignments, marks, late, timeZone }: CourseFile): 
       `Late work loses ${late.percentPerDay} % of its points for each day or part of a day, and earns none after ` +
         `${plural(late.days, 'day')}.`,
     );
-  if (late?.freeDays)
+  if (late?.freeDays === 1)
+    sentences.push(
+      'You have 1 free late day for the term. It is used automatically, at the first deadline where it applies, ' +
+        'and does not extend that limit.',
+    );
+  else if (late?.freeDays)
     sentences.push(
       `You have ${plural(late.freeDays, 'free late day')} for the term. They are used automatically, in the order ` +
         'of the deadlines, and do not extend that limit.',
