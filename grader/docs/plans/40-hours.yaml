@@ -1,6 +1,7 @@
 # About 40 hours in ten weeks: the shortest path to a replicated key-value store.
 # All hours are estimates. Copy this file to course.yaml, and change the dates. "Running a term" explains each field.
 
+title: Distributed Systems # heads the site and the student copy
 results: ../results        # grades and feedback; keep them out of the repository
 timeZone: Europe/Berlin
 

@@ -1,6 +1,7 @@
 # About 70 hours in fourteen weeks: time, atomic commitment, and consensus with both Paxos and Raft.
 # All hours are estimates. Copy this file to course.yaml, and change the dates. "Running a term" explains each field.
 
+title: Distributed Systems # heads the site and the student copy
 results: ../results        # grades and feedback; keep them out of the repository
 timeZone: America/New_York
 

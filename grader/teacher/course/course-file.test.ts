@@ -36,16 +36,17 @@ test('labs, solutions and chapters are released on their days, and students see 
 });
 
 test.each([
-  ['weight: 18', 'wieght: 18', 'course.yaml:26: There is no field "wieght". Did you mean "weight"?'],
+  ['weight: 18', 'wieght: 18', 'course.yaml:27: There is no field "wieght". Did you mean "weight"?'],
   ['weight: 18', 'weight: 18%', '"weight" must be a number'],
-  ['2027-02-28 23:59', '2027-02-30 23:59', 'course.yaml:28: "due" must be a date and time'],
-  ['2027-02-28 23:59', '2027-02-14 23:59', 'course.yaml:28: Lab 05 is due before its release.'],
+  ['2027-02-28 23:59', '2027-02-30 23:59', 'course.yaml:29: "due" must be a date and time'],
+  ['2027-02-28 23:59', '2027-02-14 23:59', 'course.yaml:29: Lab 05 is due before its release.'],
   ['solution: 2027-03-04', 'solution: 2027-03-03', 'accepts work until 2027-03-03, so its solution must be'],
-  ['percentPerDay: 10', 'percentPerDay: 0.1', 'course.yaml:8: "percentPerDay" must be 0, or from 1 to 100.'],
-  ['percentPerDay: 10', 'percentPerDay: 110', 'course.yaml:8: "percentPerDay" must be'],
+  ['percentPerDay: 10', 'percentPerDay: 0.1', 'course.yaml:9: "percentPerDay" must be 0, or from 1 to 100.'],
+  ['percentPerDay: 10', 'percentPerDay: 110', 'course.yaml:9: "percentPerDay" must be'],
   ['days: 3', 'days: 0\n  freeDays: 2', 'Nobody can use a free late day'],
   ['answers: 2027-03-04', 'answers: 2027-02-04', `"answers" is before the lab's release`],
-  ['Europe/Berlin', 'Berlin', 'course.yaml:5: There is no time zone "Berlin".'],
+  ['Distributed Systems', '" "', 'course.yaml:4: "title" must be a name'],
+  ['Europe/Berlin', 'Berlin', 'course.yaml:6: There is no time zone "Berlin".'],
   ['lab: 05', 'lab: 05\n    parts: [B]', 'Part B builds on A.'],
   ['[A]', '[A, Z]', 'Lab 01 has no part "Z".'],
   ['lab: 05', 'lab: 04', 'Lab 06 continues lab 05, so list that first.'],
@@ -54,6 +55,11 @@ test.each([
   ['chapter: 04', 'chapter: 42', 'There is no chapter "42".'],
 ])('"%s" changed to "%s" is refused', (from, to, words) => {
   expect(() => load(planOf(40).replace(from, to))).toThrow(words);
+});
+
+test('a title is optional, and becomes one line', () => {
+  expect(load(planOf(40).replace(/^title:.*/m, '')).title).toBeUndefined();
+  expect(load(planOf(40).replace(/^title:.*/m, 'title: |\n  CS 1\n  Spring')).title).toBe('CS 1 Spring');
 });
 
 test('a course file with the wrong extension is not ignored', () => {

@@ -21,6 +21,8 @@ export interface MarkColumn {
 
 /** Paths are absolute. */
 export interface CourseFile {
+  /** Plain text, on one line. */
+  readonly title: string | undefined;
   /** The folder for the term's results and adjustments. */
   readonly results: string;
   readonly roster: string | undefined;
@@ -70,6 +72,7 @@ export function readCourseFile(root: string, refuse: Refuse): CourseFile | undef
   const late = latePolicyOf(entries);
   const assignments = assignmentsOf(entries, root, late);
   return {
+    title: given.title?.replace(/\s+/g, ' ').trim(),
     results: resolve(root, given.results),
     roster: given.roster && resolve(root, given.roster),
     earlier: (given.earlier ?? []).map((it) => resolve(root, it)),

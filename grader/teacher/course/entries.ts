@@ -31,6 +31,7 @@ const Lab = record({
   answers: Day,
 });
 const Schema = record({
+  title: Type.Optional(Type.String({ pattern: '\\S', description: 'a name such as Distributed Systems' })),
   results: Text,
   roster: Type.Optional(Text),
   earlier: Type.Optional(Type.Array(Text, { description: 'a list of folders, such as [../2026]' })),

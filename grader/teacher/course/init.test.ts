@@ -33,10 +33,11 @@ test('existing files are kept, and an existing course is refused', () => {
   expect(() => initCourse({ folder: '.', cwd })).toThrow('already contains a course');
 });
 
-test('a new course lists every chapter', () => {
+test('a new course has a title, and lists every chapter', () => {
   const cwd = courseOf({});
   initCourse({ folder: '.', cwd });
-  expect(readEntries(cwd, (_, text) => expect.fail(text))?.given.contents).toEqual(chaptersIn(kitRoot));
+  const { given } = readEntries(cwd, (_, text) => expect.fail(text)) ?? {};
+  expect(given).toMatchObject({ title: 'Distributed Systems', contents: chaptersIn(kitRoot) });
 });
 
 test('the changelog has a section for this version, and the first week installs it', () => {

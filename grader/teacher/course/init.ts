@@ -37,7 +37,7 @@ export function initCourse({ folder, cwd, from }: InitRequest, kit = kitRoot): s
   const files = {
     'tsconfig.json': json(tsconfig),
     'README.md': readme,
-    'lectures/index.md': '# Lecture notes\n\nThe notes, slides and labs of our course on distributed systems.\n',
+    'lectures/index.md': frontPage,
     // Last, so that an interrupted attempt can be repeated.
     [COURSE_FILE]: courseFile(labFolders(kit), chapterFolders(kit).sort()),
   };
@@ -131,11 +131,19 @@ Run \`npm install\`, then \`npx lockstep list\`. \`${COURSE_FILE}\` lists the la
 [the guide](${guide}) explains the rest.
 `;
 
+const frontPage = `# Lecture notes
+
+The notes, slides and labs of our course on distributed systems.
+
+<!-- If ${COURSE_FILE} has a title, the site shows that in place of the heading above. -->
+`;
+
 function courseFile(labs: readonly string[], chapters: readonly string[]): string {
   return `# The labs of this course. See ${guide}.
 # You can list your own labs, and any of Lockstep's:
 ${labs.map((lab) => `#   ${lab}`).join('\n')}
 
+title: Distributed Systems # heads the site and the student copy
 results: ../results # grades and feedback; keep them out of the repository
 
 labs:

@@ -4,6 +4,7 @@ import { chaptersOfLab } from '../../grading/loader/chapters.ts';
 import { partsIn, readCourseFile, releasedOn } from '../course/course-file.ts';
 import { COURSE_FILE } from '../course/entries.ts';
 import { guideFiles, MAIN_GUIDE, releasedGuide } from '../course/guides.ts';
+import { withTitle } from './course-title.ts';
 import { type Editor, type Handout, HOME_PAGE, type Scheduled } from './pages.ts';
 import {
   chaptersIn,
@@ -63,7 +64,8 @@ export function readEdition(root: string, edition: Edition, labs: readonly Manif
     const text = readSource(root, file) ?? otherwise;
     return { file, page, language: 'en' as const, text };
   };
-  const { text, cluster } = readHome(root, problems);
+  const { text: written, cluster } = readHome(root, problems);
+  const text = withTitle(written, course?.title);
   const home = { file: homeFile, page: HOME_PAGE, language: 'en' as const, text, isReleased: true };
   const handouts = labs.flatMap((lab) => {
     const { id, lecture, title } = lab;

@@ -66,6 +66,7 @@ export const assignmentNamed = (name: string, changes: Partial<Assignment> = {})
 });
 
 export const courseFileWith = (changes: Partial<CourseFile>): CourseFile => ({
+  title: undefined,
   results: '/nowhere',
   roster: undefined,
   earlier: [],
