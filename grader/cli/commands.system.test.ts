@@ -83,7 +83,7 @@ const created = state(async () => {
   // Without our chapters, which would install all of our labs.
   writeFile(at('course.yaml'), 'results: results\nlabs:\n  - lab: 00\n    weight: 1\n');
   const printed = await run('new 20-ring');
-  writeFile(at('course.yaml'), 'results: results\nlabs:\n  - lab: 20\n    weight: 1\n');
+  writeFile(at('course.yaml'), 'title: CS 1\nresults: results\nlabs:\n  - lab: 20\n    weight: 1\n');
   return printed;
 });
 
@@ -217,7 +217,7 @@ describe('a student', () => {
   test('npm start, list, hint and doctor', async () => {
     expect(startScriptIn(own)).toBe('start');
     expect(await run('start', student)).toMatch(/^0 Your current lab is 20 .*lockstep watch 20/);
-    expect(await run('list', student)).toMatch(/^0 20 .*100 points/);
+    expect(await run('list', student)).toMatch(/^0 CS 1 20 .*100 points/);
     expect(await run('hint A', student)).toMatch(/^0 .*Can a number smaller/);
     expect(await run('doctor', student)).toMatch(/^0 /);
   });

@@ -1,5 +1,5 @@
 /** What `handout` selects, scans and writes. Its slow steps are replaced, and have tests of their own. */
-import { existsSync, readFileSync, symlinkSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { testKey } from '#dev/commands';
@@ -9,6 +9,7 @@ import { loadManifest } from '../../grading/loader/load-manifest.ts';
 import { courseRoot } from '../../grading/loader/root.ts';
 import { readRecord } from '../../grading/loader/student-copy.ts';
 import { writeFile } from '../../student/hand-in/files.ts';
+import { carryOut, planUpdate } from '../../student/update/update.ts';
 import { adjustmentsFile } from '../../teacher/class/gradebook/work.fixture.ts';
 import { releasesIn } from '../../teacher/class/similarity/released.ts';
 import { courseFiles } from '../../teacher/handout/contents.ts';
@@ -73,6 +74,20 @@ test('the course file releases each lab and solution on its day, and that day is
   expect([...releasesIn(root)]).toEqual([['00-warm-up', '2099-03-10']]);
   expect(await run({ date: '2099-03-01' })).toBe('00,01 / 00');
   expect(readFileSync(join(copy, 'README.md'), 'utf8')).toMatch(/^Hello\n## Schedule/);
+});
+
+test('a new title and a new deadline reach a student with the next update', async () => {
+  const { root, copy, run } = newCourse({ ...plan, 'lectures/index.md': '# CS 1\n' });
+  await run({ date: '2099-03-01' });
+  const student = courseOf({});
+  cpSync(copy, student, { recursive: true });
+  expect(readRecord(student)?.overview).toMatchObject({ title: 'CS 1', deadlines: [{ due: '2099-03-07 23:59' }] });
+
+  writeFile(join(root, 'course.yaml'), `title: CS 2\n${plan['course.yaml'].replace('03-07', '03-09')}`);
+  await run({ date: '2099-03-01' });
+  expect(vi.mocked(courseFiles).mock.lastCall?.[0].overview?.title).toBe('CS 2');
+  carryOut(student, await planUpdate(student, copy, 'students', { labs: [], signal: fakeContext().signal }), '');
+  expect(readRecord(student)?.overview).toMatchObject({ title: 'CS 2', deadlines: [{ due: '2099-03-09 23:59' }] });
 });
 
 test('an extension holds a solution back', async () => {

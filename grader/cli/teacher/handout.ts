@@ -20,6 +20,7 @@ import type { Context, Course } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { listing, paragraph } from '../say.ts';
 import { builtSite } from './lectures.ts';
+import { overviewOf } from './overview.ts';
 
 export interface HandoutArguments {
   readonly folder: string;
@@ -46,7 +47,8 @@ export async function handout(args: HandoutArguments, context: Context): Promise
         'If that copy is for another class, choose another name for this one. ' +
         `If you have dropped the lab, delete labs/${foreign} from ${shown} and run this command again.`,
     );
-  const selection = await selectionOf(args, course, earlier?.record ?? attemptsAt(path)?.selection, planned);
+  const chosen = await selectionOf(args, course, earlier?.record ?? attemptsAt(path)?.selection, planned);
+  const selection = { ...chosen, overview: overviewOf(course.root, plan) };
   // This comes first, so that a teacher does not wait for the whole site to learn of a mistake in a lab.
   const contents = await courseFiles(selection, courseRoot);
   const site = await builtSite({ edition: 'students', date: args.date, labs: selection.labs }, context);

@@ -7,8 +7,27 @@ import type { Manifest } from '../course/manifest.ts';
 import { readText } from './read-text.ts';
 import { courseRoot } from './root.ts';
 
+export interface Deadline {
+  /** The lab's id. */
+  readonly lab: string;
+  /** The ids of the parts that are due. */
+  readonly parts: readonly string[];
+  /** On the course's clock: "2027-03-01 23:59". */
+  readonly due: string;
+}
+
+/** What students are told about the course as a whole. No test or grade depends on it. */
+export interface Overview {
+  /** Plain text, on one line. */
+  readonly title?: string | undefined;
+  readonly timeZone?: string | undefined;
+  readonly deadlines: readonly Deadline[];
+}
+
 /** What a teacher hands out. */
 export interface Selection {
+  /** An autograder has none, and nor does a copy from version 1.0. */
+  readonly overview?: Overview;
   /** Lab id → the parts that the course file assigns, for the labs that it does not assign in full. */
   readonly parts?: { readonly [lab: string]: readonly string[] | undefined };
   /** The ids of the labs, and of those among them whose solution is handed out too. */

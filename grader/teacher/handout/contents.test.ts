@@ -45,6 +45,12 @@ test('only the chosen labs and solutions are in it', async () => {
   expect(paths.filter((path) => path.startsWith('solutions')).length).toBe(3);
 });
 
+test("its README has the course's title", async () => {
+  const overview = { title: 'CS 1', deadlines: [] };
+  const titled = await courseFiles({ labs: [], solutions: [], overview }, courseRoot);
+  expect(titled.get('README.md')).toMatch(/^# CS 1\n/);
+});
+
 test('hidden tests may import each other, but never a solution', async () => {
   const built = (path: string) =>
     builtSuite(

@@ -40,7 +40,8 @@ const TEACHER_COMMANDS = 'grader/cli/teacher/';
 /** Throws a CourseError. */
 export async function courseFiles(selection: Selection, root: string): Promise<Map<string, Content>> {
   const labs = selection.labs.map((id) => loadManifest(id, root));
-  const files = new Map<string, Content>([...topFiles(labs, root), ...(await bundledLibraries())]);
+  const top = topFiles(labs, root, selection.overview?.title);
+  const files = new Map<string, Content>([...top, ...(await bundledLibraries())]);
   const read = (path: string) => readFileSync(join(rootFor(path, root), path));
   /** Adds these files and all that they import. */
   const follow = (paths: readonly string[], mayEnter: (path: string) => boolean) => {

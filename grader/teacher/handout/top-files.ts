@@ -7,9 +7,10 @@ import { kitOf, rootFor } from '../../grading/loader/root.ts';
 import { builtTests } from '../../grading/loader/student-copy.ts';
 import type { Files } from '../../student/hand-in/files.ts';
 import { guideFiles, releasedGuide } from '../course/guides.ts';
+import { asMarkdown } from '../course/markdown-text.ts';
 import { POLYFILLS } from './bundled-libraries.ts';
 
-export function topFiles(labs: readonly Manifest[], root: string): Files {
+export function topFiles(labs: readonly Manifest[], root: string, title = 'Lockstep'): Files {
   const read = (name: string, folder = kitOf(root)) => readFileSync(join(folder, name), 'utf8').replace(/\r\n/g, '\n');
   const readGuide = (name: string) => read(name, rootFor(name, root));
   const changed = (name: string, change: (json: Record<string, object>) => object) =>
@@ -24,7 +25,7 @@ export function topFiles(labs: readonly Manifest[], root: string): Files {
       exclude: [builtTests('*')],
     })),
     ['vitest.config.ts', vitestConfig],
-    ['README.md', readme],
+    ['README.md', readme(title)],
   ]);
 }
 
@@ -41,7 +42,7 @@ const vitestConfig = `export default {
 };
 `;
 
-const readme = `# Lockstep
+const readme = (title: string) => `# ${asMarkdown(title)}
 
 You implement distributed protocols as small TypeScript programs. Lockstep simulates their network, disks and clocks,
 finds a schedule that violates a rule, and shows it to you step by step. All you need is Node.js 20.19 or newer. We
