@@ -53,9 +53,18 @@ test('the labs have the weeks, hours and weights of the plan, and none is due be
 test("the sittings have the weights of the plan, and each is in the week after its lab's deadline", () => {
   const sittings = [...syllabus.matchAll(/^\| lab (\d+) \| (\d+) \| (\d+) % \| (\d+) % \|/gm)];
   expect(sittings.flatMap(([, lab, , quiz, exam]) => [`quiz ${lab}: ${quiz}`, `exam ${lab}: ${exam}`])).toEqual(
-    course.marks.map(({ name, weight }) => `${name}: ${weight}`),
+    course.marks.filter(({ name }) => name !== 'final exam').map(({ name, weight }) => `${name}: ${weight}`),
   );
   for (const [, lab, week] of sittings) expect(weeks.find(({ due }) => due === lab)?.number).toBe(Number(week) - 1);
+});
+
+test.each([
+  [40, 'final exam counts N % in the shorter plan'],
+  [70, 'The final exam counts N %.'],
+  [85, 'N % in the longer one'],
+])('the final exam has the weight of the plan for %i hours', (hours, words) => {
+  const [weight = ''] = /(?<=name: final exam, weight: )\d+/.exec(read(`grader/docs/plans/${hours}-hours.yaml`)) ?? [];
+  expect(syllabus).toContain(words.replace('N', weight));
 });
 
 test('every paper is among the references', () => {

@@ -38,11 +38,15 @@ labs:
 
 # Supervised work is 40 % of the grade. Hold each lab's quiz (10 minutes) and exam (20 minutes) together, once its late
 # days are over. `lockstep quiz` and `lockstep quiz --exam` write their files; if you move `results`, change these too.
+# The challenge exams count only 10 % together, because their flaws are few and public, so a student could learn them by
+# heart. A quiz has only three questions, so it counts little too.
 marks:
-  - { name: quiz 05, weight: 7, file: ../results/quiz-05/marks.csv }
-  - { name: exam 05, weight: 11, file: ../results/exam-05/marks.csv }
-  - { name: quiz 06, weight: 8, file: ../results/quiz-06/marks.csv }
-  - { name: exam 06, weight: 14, file: ../results/exam-06/marks.csv }
+  - { name: quiz 05, weight: 3, file: ../results/quiz-05/marks.csv }
+  - { name: exam 05, weight: 5, file: ../results/exam-05/marks.csv }
+  - { name: quiz 06, weight: 3, file: ../results/quiz-06/marks.csv }
+  - { name: exam 06, weight: 5, file: ../results/exam-06/marks.csv }
+  # You set this written exam, and enter its marks in this file. See "Supervised work" in the syllabus.
+  - { name: final exam, weight: 24, outOf: 100, file: ../final-exam.csv }
 
 # The chapters of the notes, in the order of the lectures. Add any of your own.
 contents:

@@ -51,15 +51,19 @@ labs:
 
 # Supervised work is 40 % of the grade. Hold each lab's quiz (10 minutes) and exam (20 minutes) together, once its late
 # days are over. `lockstep quiz` and `lockstep quiz --exam` write their files; if you move `results`, change these too.
+# The challenge exams count only 10 % together, because their flaws are few and public, so a student could learn them by
+# heart. A quiz has only three questions, so it counts little too.
 marks:
-  - { name: quiz 02, weight: 3, file: ../results/quiz-02/marks.csv }
-  - { name: exam 02, weight: 5, file: ../results/exam-02/marks.csv }
-  - { name: quiz 04, weight: 4, file: ../results/quiz-04/marks.csv }
-  - { name: exam 04, weight: 6, file: ../results/exam-04/marks.csv }
-  - { name: quiz 05, weight: 3, file: ../results/quiz-05/marks.csv }
-  - { name: exam 05, weight: 6, file: ../results/exam-05/marks.csv }
-  - { name: quiz 06, weight: 5, file: ../results/quiz-06/marks.csv }
-  - { name: exam 06, weight: 8, file: ../results/exam-06/marks.csv }
+  - { name: quiz 02, weight: 2, file: ../results/quiz-02/marks.csv }
+  - { name: exam 02, weight: 2, file: ../results/exam-02/marks.csv }
+  - { name: quiz 04, weight: 3, file: ../results/quiz-04/marks.csv }
+  - { name: exam 04, weight: 3, file: ../results/exam-04/marks.csv }
+  - { name: quiz 05, weight: 2, file: ../results/quiz-05/marks.csv }
+  - { name: exam 05, weight: 2, file: ../results/exam-05/marks.csv }
+  - { name: quiz 06, weight: 3, file: ../results/quiz-06/marks.csv }
+  - { name: exam 06, weight: 3, file: ../results/exam-06/marks.csv }
+  # You set this written exam, and enter its marks in this file. See "Supervised work" in the syllabus.
+  - { name: final exam, weight: 20, outOf: 100, file: ../final-exam.csv }
 
 # The chapters of the notes, in the order of the lectures. Add any of your own.
 contents:

@@ -57,15 +57,19 @@ labs:
 
 # Supervised work is 40 % of the grade. Hold each lab's quiz (10 minutes) and exam (20 minutes) together, once its late
 # days are over. `lockstep quiz` and `lockstep quiz --exam` write their files; if you move `results`, change these too.
+# The challenge exams count only 10 % together, because their flaws are few and public, so a student could learn them by
+# heart. A quiz has only three questions, so it counts little too.
 marks:
   - { name: quiz 02, weight: 2, file: ../results/quiz-02/marks.csv }
-  - { name: exam 02, weight: 4, file: ../results/exam-02/marks.csv }
-  - { name: quiz 04, weight: 3, file: ../results/quiz-04/marks.csv }
-  - { name: exam 04, weight: 4, file: ../results/exam-04/marks.csv }
+  - { name: exam 02, weight: 2, file: ../results/exam-02/marks.csv }
+  - { name: quiz 04, weight: 2, file: ../results/quiz-04/marks.csv }
+  - { name: exam 04, weight: 3, file: ../results/exam-04/marks.csv }
   - { name: quiz 05, weight: 2, file: ../results/quiz-05/marks.csv }
-  - { name: exam 05, weight: 4, file: ../results/exam-05/marks.csv }
-  - { name: quiz 06, weight: 4, file: ../results/quiz-06/marks.csv }
-  - { name: exam 06, weight: 7, file: ../results/exam-06/marks.csv }
+  - { name: exam 05, weight: 2, file: ../results/exam-05/marks.csv }
+  - { name: quiz 06, weight: 2, file: ../results/quiz-06/marks.csv }
+  - { name: exam 06, weight: 3, file: ../results/exam-06/marks.csv }
+  # You set this written exam, and enter its marks in this file. See "Supervised work" in the syllabus.
+  - { name: final exam, weight: 12, outOf: 100, file: ../final-exam.csv }
   # You write this file. See "The oral defence of lab 10" in the teacher's guide.
   - { name: defence 10, weight: 10, outOf: 15, file: ../defence-10.csv }
 

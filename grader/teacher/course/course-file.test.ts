@@ -20,6 +20,14 @@ test.each([40, 70, 85])('the plan for %i hours is valid, and has about that many
   expect(marks.reduce((sum, { weight }) => sum + weight, 0)).toBe(40);
 });
 
+test.each([40, 70, 85])('the plan for %i hours gives little weight to challenge exams and quizzes', (hours) => {
+  const { marks } = load(planOf(hours));
+  const weightsOf = (kind: string) => marks.filter(({ name }) => name.startsWith(kind)).map(({ weight }) => weight);
+  expect(weightsOf('exam ').reduce((a, b) => a + b)).toBe(10);
+  expect(Math.max(...weightsOf('quiz '))).toBeLessThanOrEqual(3);
+  expect(weightsOf('final exam')).toEqual([Math.max(...weightsOf(''))]);
+});
+
 test('labs, solutions and chapters are released on their days, and students see the schedule', () => {
   const course = load(planOf(40));
   const numbersOn = (day: string) =>
@@ -32,7 +40,7 @@ test('labs, solutions and chapters are released on their days, and students see 
   ]);
   expect(course.chapters.get('05-raft-election')).toEqual({ release: '2027-02-15', answers: '2027-03-04' });
   expect(scheduleOf(course)).toMatch(/\| 01 .* \| A \| 3 % \| 2027-02-08 \| 2027-02-14 23:59 \|.*loses 10 %/s);
-  expect(scheduleOf(course)).toContain('| exam 06 | 14 % |');
+  expect(scheduleOf(course)).toContain('| exam 06 | 5 % |');
 });
 
 test.each([
