@@ -52,7 +52,7 @@ interface Candidate {
 /** One about a handler, one about a restart if the lab has crashes, and then more about other handlers. */
 export function eventQuestions(runs: readonly SampledRun[], job: SurveyJob, runner: GuestRunner): EventQuestion[] {
   const handlers = candidatesOf(runs, isWorthAsking, job, runner);
-  const tierMax = Math.max(1, handlers[0]?.sampled.tier ?? 2);
+  const tierMax = handlers[0]?.sampled.tier ?? 1;
   const restarts = candidatesOf(
     runs.filter(({ tier }) => tier <= tierMax),
     isCleanRestart,
@@ -99,7 +99,7 @@ function candidatesOf(
       .filter((it) => nodes.includes(it.node) && it.cut === undefined && isWanted(it, events));
     const relevant = wanted.filter((it) => isAboutThisLab(it, job));
     const chosen = draw.shuffle(relevant.length > 0 ? relevant : wanted, 'events', place).slice(0, EVENTS_PER_RUN);
-    return { sampled, chosen, penalty: 10 * sampled.tier + (relevant.length > 0 ? 0 : 3) };
+    return { sampled, chosen, penalty: 20 * sampled.tier + (relevant.length > 0 ? 0 : 3) };
   });
   let hasGood = false;
   const promising = shortlists.filter(({ chosen }) => chosen.length > 0).sort((a, b) => a.penalty - b.penalty);

@@ -14,6 +14,7 @@ import { blankComments } from '../../../grading/work/skeleton.ts';
 import { linesOf, type Mutation } from '../../check/mutation.ts';
 import {
   CALM_PENALTY,
+  type CoverJob,
   type Killed,
   type MutantJob,
   type QuizTask,
@@ -23,6 +24,7 @@ import {
 } from './jobs.ts';
 import { propertiesRead } from './properties-read.ts';
 import { type MutationQuestion, QUESTIONS, type Question, wordsIn } from './questions.ts';
+import { hasOptionalParts, lineOf, linesBeyond, probeNames } from './required.ts';
 
 /**
  * Each pass tries this many mutants, and settles for this rank. The first two accept only those that need a fault or a
@@ -43,11 +45,12 @@ const weights = { forFaults: 4, aboutThisLab: 4, removal: 4 };
 /** In characters: a longer line does not fit on a sheet. */
 const LINE_MAX = 200;
 
-/** Both jobs return undefined if the program has to be stopped. */
+/** All jobs return undefined if the program has to be stopped. */
 interface QuizWorker {
   build(program: Program, measuresCoverage: boolean): Promise<BuiltProgram>;
   survey(job: SurveyJob): Promise<Survey | undefined>;
   tryMutant(job: MutantJob): Promise<Killed | undefined>;
+  cover(job: CoverJob): Promise<number[] | undefined>;
 }
 
 export interface QuizRequest extends Pick<GradeRequest, 'lab' | 'program' | 'parts' | 'onGuest' | 'signal'> {
@@ -61,7 +64,7 @@ export interface QuizRequest extends Pick<GradeRequest, 'lab' | 'program' | 'par
 export const quizJudgeOptions: JudgeOptions = { workers: 1, workerEntry: new URL('./quiz-worker.ts', import.meta.url) };
 
 /**
- * Questions about the parts of the program that work, with their answers, in the order of the sheet. Undefined if the
+ * Questions about the required parts that work, with their answers, in the order of the sheet. Undefined if the
  * request is aborted, or if the program has to be stopped. Throws a `CourseError` for a bug in the course.
  */
 export const makeQuiz = (request: QuizRequest, judge: Judge): Promise<Question[] | undefined> =>
@@ -71,6 +74,7 @@ export const makeQuiz = (request: QuizRequest, judge: Judge): Promise<Question[]
       build,
       survey: (job) => ask<Survey>({ ...job, kind: 'survey' }),
       tryMutant: (job) => ask<Killed>({ ...job, kind: 'mutant' }),
+      cover: (job) => ask<number[]>({ ...job, kind: 'cover' }),
     });
   });
 
@@ -134,16 +138,18 @@ function candidatesOf({ mutations, seed }: QuizRequest, job: SurveyJob, survey: 
   const sorted = survey.samples.toSorted((a, b) => a.tier - b.tier || a.length - b.length);
   const calm = survey.calmSamples.toSorted((a, b) => b.length - a.length);
   const reachedWhenCalm = new Set(calm.flatMap((it) => it.probes));
+  const perhapsOptional = hasOptionalParts(job) ? linesBeyond(new Set(survey.reached), probes) : new Set();
   const byLine = new Map<string, Omit<Candidate, 'mutation'> & { readonly isForFaults: boolean }>();
   for (const [number, probe] of probes.entries()) {
-    const key = `${probe.file}:${probe.line}`;
+    const key = lineOf(probe);
+    if (perhapsOptional.has(key)) continue;
     const { isOwn, line = '', function: code = '' } = sources[number] ?? {};
     if (byLine.has(key) || !isOwn || line.length > LINE_MAX || probe.function.name.endsWith('.status')) continue;
     const reachesLine = (sample: Sample) => sample.probes.includes(number);
     const forFaults = probesNear(probe, probes).filter((it) => !reachedWhenCalm.has(it));
     const reaching = sorted.filter(reachesLine);
     const telling = reaching.filter((sample) => forFaults.some((it) => sample.probes.includes(it)));
-    // A mutant's budget rarely lasts until the samples of a later tier, such as a bonus part's.
+    // A mutant's budget rarely lasts until the samples of a part that does not work.
     const isForFaults = telling.some(({ tier }) => tier === reaching[0]?.tier);
     const isNew = [...wordsIn(blankComments(code))].some((word) => newWords.has(word));
     byLine.set(key, {
@@ -155,7 +161,7 @@ function candidatesOf({ mutations, seed }: QuizRequest, job: SurveyJob, survey: 
     });
   }
   const candidates = mutations.flatMap((mutation) => {
-    const found = byLine.get(`${mutation.file}:${mutation.line}`);
+    const found = byLine.get(lineOf(mutation));
     if (!found?.samples.length) return [];
     const old = sources[probes.indexOf(found.probe)]?.line ?? '';
     const isRemoval = removesSafeguard(old, mutation.text, found.isForFaults);
@@ -197,6 +203,17 @@ async function mutationQuestions(
 ): Promise<MutationQuestion[]> {
   const { manifest, program: original } = job;
   const questions: MutationQuestion[] = [];
+  const names = probeNames(original.probed?.probes ?? []);
+  const requiredCode = new Set(survey.reached.map((number) => names[number]));
+  /** A change can switch on a bonus feature, which then does the harm in a required test. */
+  const staysInRequiredCode = async (mutation: Mutation, { failing }: Killed) => {
+    const program = await worker.build(withMutation(request.program, mutation), true);
+    const reached = failing && (await worker.cover({ manifest, program, ...failing }));
+    if (reached === undefined) return false;
+    const ownNames = probeNames(program.probed?.probes ?? []);
+    const isChanged = (name = '') => name.startsWith(`${lineOf(mutation)}:`);
+    return reached.map((number) => ownNames[number]).every((name) => requiredCode.has(name) || isChanged(name));
+  };
   /** Returns the mutant's rank if that is too high. */
   const attempt = async ({ mutation, probe, samples, calmSamples }: Candidate, rankMax: number) => {
     const isTaken = questions.some((it) => it.mutation.file === mutation.file && it.mutation.line === mutation.line);
@@ -208,6 +225,7 @@ async function mutationQuestions(
     const killed = await worker.tryMutant({
       manifest,
       origin,
+      parts: job.parts,
       program,
       original,
       samples,
@@ -218,6 +236,7 @@ async function mutationQuestions(
     if (killed?.answer === undefined) return killed?.rank;
     const { because } = killed.answer.counterexample;
     if (questions.some(({ counterexample }) => counterexample.because === because)) return undefined;
+    if (hasOptionalParts(job) && !(await staysInRequiredCode(mutation, killed))) return undefined;
     questions.push({ kind: 'mutation', mutation, function: probe.function, ...killed.answer });
     return undefined;
   };

@@ -213,7 +213,7 @@ async function sheetFor(
     if (questions === undefined) return 'The program had to be stopped, because it takes too long or too much memory.';
     writeOutcome(folder, cacheName, id, questions);
   }
-  if (questions.length === 0) return 'No part of the program runs well enough to ask about.';
+  if (questions.length === 0) return 'No required part of the program runs well enough to ask about.';
   const printed = JSON.stringify(questions, (field, value) => (field === 'transcript' ? undefined : value));
   return { student, files, questions, folder: request.fromCourse, code: hashOf([student.id, printed]).slice(0, 6) };
 }

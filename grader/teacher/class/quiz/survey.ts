@@ -9,7 +9,8 @@ import { judgeRun } from '../../../grading/judge/runs/judge-run.ts';
 import type { GuestRunner } from '../../../grading/judge/workers/guest-runner.ts';
 import { calmUntil, startsCalm, withoutFaults } from './calm-runs.ts';
 import { eventQuestions, type SampledRun } from './event-questions.ts';
-import type { Sample, Survey, SurveyJob } from './jobs.ts';
+import type { CoverJob, Sample, Survey, SurveyJob } from './jobs.ts';
+import { requiredParts } from './required.ts';
 
 /** A node's state soon outgrows a sheet of paper, so only the beginning of a run is of use. */
 const RUN_EVENTS_MAX = 400;
@@ -20,15 +21,17 @@ const STORM_RUNS = 4;
 const CALM_STORMS = { runs: 2, seeds: 12 };
 
 export function surveyOf(job: SurveyJob, suite: Suite, runner: GuestRunner): Survey {
-  const { manifest, program, parts } = job;
+  const { manifest, program } = job;
   const draw = drawFrom(job.seed);
   const violated = new Set<string>();
+  const reached = new Set<number>();
   const samples: Sample[] = [];
   const calmSamples: Sample[] = [];
   const runs: SampledRun[] = [];
   const simulate = (test: WorldTest, seed: number, choices: readonly Choice[] = []) => {
     const run = { seed, choices, eventsMax: RUN_EVENTS_MAX };
     const { backend, coverage } = runner.cover(test, run);
+    for (const [probe] of coverage) reached.add(probe);
     const events: TraceEvent[] = [];
     const judged = judgeRun(test, run, backend, boundsOf(manifest), { event: (it) => events.push(it) });
     for (const { property } of judged.violations) if (property !== null) violated.add(property.id);
@@ -37,7 +40,7 @@ export function surveyOf(job: SurveyJob, suite: Suite, runner: GuestRunner): Sur
     const calmLength = startsCalm(test, judged.world.setup.plan) ? Math.min(events.length, calmUntil(events)) : 0;
     return { test, run, events, fails, own: own.map(({ plan }) => plan), coverage, calmLength };
   };
-  for (const part of manifest.parts.filter(({ id }) => parts?.includes(id) ?? true)) {
+  for (const part of requiredParts(job)) {
     // By id, so that a new test does not change which of the others are sampled.
     const tests = draw
       .shuffleBy(testsAndChecks(suite), ({ id }) => ['tests', id])
@@ -59,7 +62,7 @@ export function surveyOf(job: SurveyJob, suite: Suite, runner: GuestRunner): Sur
     const works = !tried.some(({ fails }) => fails);
     // The first steps of an unfinished part may work, although none of its tests pass.
     if (!works) tried.push(...scenarios.filter(({ step }) => step).map((it) => simulate(it, 1)));
-    const tier = works ? Number(part.bonus ?? false) : 2;
+    const tier = works ? 0 : 1;
     for (const { test, run, events, own, coverage } of tried.filter(({ fails }) => !fails)) {
       samples.push({ test: test.id, run, length: events.length, probes: coverage.map(([probe]) => probe), tier });
       runs.push({ test, run, events, own, tier });
@@ -72,7 +75,14 @@ export function surveyOf(job: SurveyJob, suite: Suite, runner: GuestRunner): Sur
       calmSamples.push({ test: test.id, run: { ...run, eventsMax }, length: calmLength, probes, tier });
     }
   }
-  return { samples, calmSamples, violated: [...violated], questions: eventQuestions(runs, job, runner) };
+  const questions = eventQuestions(runs, job, runner);
+  return { samples, calmSamples, violated: [...violated], reached: [...reached], questions };
+}
+
+export function probesReachedIn({ test: id, run }: CoverJob, suite: Suite, runner: GuestRunner): number[] {
+  const test = testsAndChecks(suite).find((it) => it.id === id);
+  if (test === undefined || test.kind === 'property-test') throw new Error(`The test "${id}" has no runs.`);
+  return runner.cover(test, run).coverage.map(([probe]) => probe);
 }
 
 /** Few scenarios are calm, and a storm's workload has a wider range of requests. */

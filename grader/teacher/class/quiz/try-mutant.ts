@@ -12,6 +12,7 @@ import { shrinkFailure } from '../../../grading/judge/runs/shrink-counterexample
 import type { GuestRunner } from '../../../grading/judge/workers/guest-runner.ts';
 import { calmUntil, startsCalm } from './calm-runs.ts';
 import { CALM_PENALTY, type Killed, type MutantJob, type Sample } from './jobs.ts';
+import { isRequiredRule } from './required.ts';
 
 /** For all samples of one mutant, and again for the calm ones. */
 const EVENTS_MAX = 1500;
@@ -43,7 +44,7 @@ export function tryMutant(job: MutantJob, suite: Suite, runner: GuestRunner): Ki
     if (judged.violations.length === 0) passed++;
     for (const { property, earlier, found: at } of judged.violations) {
       const rule = property ?? (test.kind === 'scenario' ? test.ownRule : undefined);
-      if (rule === undefined || job.violated.includes(rule.id)) continue;
+      if (rule === undefined || job.violated.includes(rule.id) || !isRequiredRule(rule.id, test, job)) continue;
       const rank = 2 * ruleClasses.indexOf(rule.class);
       isAboutEarlierLab ||= earlier !== undefined;
       const length = Math.min(eventOf(at) + 2, run.eventsMax ?? 0);
@@ -77,7 +78,12 @@ export function tryMutant(job: MutantJob, suite: Suite, runner: GuestRunner): Ki
   const otherRules = [...new Set(inSpecification.map(({ sentence }) => sentence))].filter(
     (it) => it !== counterexample.rule,
   );
-  return { rank: rank(), answer: { counterexample, otherRules } };
+  const eventsMax = (counterexample.events.at(-1)?.n ?? length) + 1;
+  return {
+    rank: rank(),
+    answer: { counterexample, otherRules },
+    failing: { test: test.id, run: { ...run, eventsMax } },
+  };
 }
 
 function failsCalmSample(job: MutantJob, suite: Suite, runner: GuestRunner): boolean {
