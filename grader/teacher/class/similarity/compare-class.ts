@@ -7,9 +7,9 @@ import { resolveLab } from '../../../grading/loader/labs.ts';
 import { isWithin } from '../../../student/hand-in/files.ts';
 import { type CourseFile, releasedOn } from '../../course/course-file.ts';
 import { formatTime } from '../../course/time.ts';
+import type { OpenUploads } from '../open-uploads.ts';
 import type { Result } from '../results/result.ts';
 import { displayNamesAmong } from '../results/tables.ts';
-import type { Submission } from '../submissions/submission.ts';
 import { type Similarity, similarityOf } from './compare.ts';
 import { earlierLabsOf, handedOut, publicPrograms } from './course-code.ts';
 import { type EarlierTerms, readEarlier } from './earlier-terms.ts';
@@ -85,7 +85,10 @@ export interface Compared {
 }
 
 export async function compareClass(
-  request: { readonly lab: Manifest; readonly submissions: readonly Submission[]; readonly comparison: Comparison },
+  request: Pick<OpenUploads, 'assignment' | 'submissions'> & {
+    readonly lab: Manifest;
+    readonly comparison: Comparison;
+  },
   results: readonly Result[],
 ): Promise<Compared> {
   const { lab, submissions, comparison } = request;
@@ -95,7 +98,7 @@ export async function compareClass(
   );
   const similarity = await similarityOf(authors, {
     handedOut: handedOut(lab, comparison.released),
-    published: publicPrograms(lab),
+    published: publicPrograms(lab, request.assignment.parts),
     earlier: comparison.programs,
   });
   const copies = nearCopies(similarity);

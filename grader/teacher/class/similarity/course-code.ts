@@ -1,9 +1,11 @@
 /** The course's own code: what students were given, and the programs in solutions/, which anyone can find. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { CourseError } from '../../../grading/course/errors.ts';
+import { partOfStep } from '../../../grading/course/lesson-steps.ts';
 import { givenPath, type Manifest } from '../../../grading/course/manifest.ts';
 import { listLabs } from '../../../grading/loader/labs.ts';
-import { loadVariants } from '../../../grading/loader/load-variants.ts';
+import { loadStepEdits, loadVariants } from '../../../grading/loader/load-variants.ts';
 import { ownPathsOf } from '../../../grading/loader/own-files.ts';
 import { type ProgramSource, readProgram } from '../../../grading/loader/read-program.ts';
 import { readText } from '../../../grading/loader/read-text.ts';
@@ -65,8 +67,27 @@ export const codeBlocksIn = (markdown: string): string[] =>
  */
 const EDIT_MIN = 0.05;
 
-/** Solutions come first, then alternatives, then variants. */
-export function publicPrograms(lab: Manifest): Program[] {
+/**
+ * The solution as far as it is required, unless that is all of it. Nobody needs to copy the rest, and without the rest
+ * a copy may have too small a share of the whole solution to be noticed.
+ */
+function requiredSolution(lab: Manifest, assigned: readonly string[] | undefined): Program[] {
+  const last = lab.parts.findLast(({ id, bonus }) => !bonus && (assigned?.includes(id) ?? true));
+  const steps = loadStepEdits(lab.id);
+  const step = steps.findLast(({ id }) => partOfStep(id) === last?.id);
+  if (step === undefined || step === steps.at(-1)) return [];
+  const name = `the solution to lab ${shortLab(lab.id)} up to part ${partOfStep(step.id)}`;
+  try {
+    return [{ name, files: handInFilesOf(lab, { kind: 'after-step', id: step.id }) }];
+  } catch (error) {
+    // The steps may no longer fit a skeleton that the teacher has edited. `check` says so; it must not stop grading.
+    if (error instanceof CourseError) return [];
+    throw error;
+  }
+}
+
+/** Solutions come first, then alternatives, then variants. `assigned`: the parts that count, if not all do. */
+export function publicPrograms(lab: Manifest, assigned?: readonly string[]): Program[] {
   const family = familyOf(lab).map((it) => ({ lab: it, number: shortLab(it.id), ...loadVariants(it.id) }));
   const solutions = family.map(({ lab, number }) => ({
     name: `the solution to lab ${number}`,
@@ -87,7 +108,8 @@ export function publicPrograms(lab: Manifest): Program[] {
         files: handInFilesOf(lab, { kind: 'variant', id }),
       }));
   });
-  return [...solutions, ...alternatives, ...variants];
+  const shortened = family.flatMap((it) => requiredSolution(it.lab, it.lab.id === lab.id ? assigned : undefined));
+  return [...solutions, ...shortened, ...alternatives, ...variants];
 }
 
 /** In characters. */

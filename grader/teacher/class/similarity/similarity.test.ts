@@ -80,6 +80,17 @@ test('the labs that continue a lab count as its public programs, and the other w
   );
 });
 
+test.each([
+  [undefined, 'C2', 'C'],
+  [['A', 'B', 'D'], 'B2', 'B'],
+])('a copy of the solution is found without its optional parts, if %s are assigned', async (assigned, step, part) => {
+  const published = publicPrograms(election, assigned).filter(({ name }) => name.startsWith('the solution to lab 05'));
+  const ada = handInFilesOf(election, { kind: 'after-step', id: step });
+  expect(near((await compare(election, { ada }, { published })).published)).toEqual([
+    `ada: the solution to lab 05 up to part ${part}, all`,
+  ]);
+});
+
 test('a released solution counts as little as the skeleton', async () => {
   const started = carryOver(membership, 'solution').map(({ name, text }) => [name, text] as const);
   const published = [replication, membership].map((lab) => ({ name: lab.id, files: solutionOf(lab) }));
