@@ -6,6 +6,7 @@ import type { Manifest } from '../../grading/course/manifest.ts';
 import { type Diagnostics, diagnose } from '../../grading/diagnostics/type-checker.ts';
 import type { Asked, GradeOutcome, GradeRequest, Judge } from '../../grading/judge/api.ts';
 import { readCache, writeCache } from '../../grading/judge/cache.ts';
+import { unattemptedParts } from '../../grading/judge/lab/unattempted.ts';
 import type { GradeReport } from '../../grading/judge/report.ts';
 import { failedBefore } from '../../grading/loader/logbook.ts';
 import type { Program } from '../../grading/loader/program.ts';
@@ -212,7 +213,8 @@ async function showReport(
 
 function junitOf(report: GradeReport): string {
   const commands = new Map(report.failures.map((it) => [it.id, failureCommand(report, it)]));
-  return renderJunit(report.lab.id, [{ name: report.lab.id, parts: report.parts, commands }]);
+  const { lab, parts } = report;
+  return renderJunit(lab.id, [{ name: lab.id, parts, unattempted: unattemptedParts(report), commands }]);
 }
 
 /** Returns the lines that announce a finished part, and the error if the logbook cannot be written. */

@@ -11,14 +11,26 @@ export interface JunitSuite {
   readonly name: string;
   /** A string explains why the program was not graded. */
   readonly parts: GradeReport['parts'] | string;
+  /** The ids of the bonus parts that were not attempted. Their rules are skipped. */
+  readonly unattempted?: readonly string[] | undefined;
   /** Shown with the suite, unless they are empty. */
   readonly properties?: Readonly<Record<string, string>>;
   /** The command that shows a rule's violation, by the id of the rule. */
   readonly commands?: ReadonlyMap<string, string>;
 }
 
+type Outcome = Verdict | 'not-attempted';
+
+const outcomeWords: Record<Outcome, string> = { ...verdictWords, 'not-attempted': 'not attempted' };
+
+interface Case {
+  readonly name: string;
+  readonly verdict: Outcome;
+  readonly because: string | null;
+}
+
 /** A rule that is not established counts as skipped: it has not failed, but must not pass unnoticed. */
-const elements: Record<Verdict, 'failure' | 'error' | 'skipped' | undefined> = {
+const elements: Record<Outcome, 'failure' | 'error' | 'skipped' | undefined> = {
   passed: undefined,
   remark: undefined,
   violated: 'failure',
@@ -27,13 +39,14 @@ const elements: Record<Verdict, 'failure' | 'error' | 'skipped' | undefined> = {
   rejected: 'error',
   stopped: 'error',
   'not-established': 'skipped',
+  'not-attempted': 'skipped',
 };
 
 /** XML cannot represent control characters, U+FFFE or U+FFFF. */
 const xml = (text: string): string => escaped(sanitised(text, true)).replace(/[\ufffe\uffff]/g, '?');
 
 /** A cap gets a case of its own, because every rule may have passed despite an exception. */
-const casesOf = (part: PartResult, commands: JunitSuite['commands']) => [
+const casesOf = (part: PartResult, commands: JunitSuite['commands']): Case[] => [
   ...[...part.properties, ...part.charges].map(({ id, verdict, because }) => {
     const command = verdict === 'violated' ? commands?.get(id) : undefined;
     return { name: `${part.id} ${id}`, verdict, because: command ? `${because} To see it: ${command}` : because };
@@ -43,16 +56,23 @@ const casesOf = (part: PartResult, commands: JunitSuite['commands']) => [
     : [{ name: `${part.id} runs to the end`, verdict: 'threw' as const, because: capSentences([part]).join(' ') }]),
 ];
 
-function suiteOf({ name, parts, properties = {}, commands }: JunitSuite): string {
-  const cases =
+const skippedCasesOf = (part: PartResult): Case[] =>
+  part.properties.map(({ id }) => ({
+    name: `${part.id} ${id}`,
+    verdict: 'not-attempted',
+    because: 'This part is optional.',
+  }));
+
+function suiteOf({ name, parts, unattempted = [], properties = {}, commands }: JunitSuite): string {
+  const cases: Case[] =
     typeof parts === 'string'
       ? [{ name: 'submission', verdict: 'rejected' as const, because: parts }]
-      : parts.flatMap((part) => casesOf(part, commands));
+      : parts.flatMap((part) => (unattempted.includes(part.id) ? skippedCasesOf(part) : casesOf(part, commands)));
   const lines = cases.map(({ name: rule, verdict, because }) => {
     const element = elements[verdict];
     const head = `    <testcase classname="${xml(name)}" name="${xml(rule)}"`;
     if (element === undefined) return `${head}/>\n`;
-    return `${head}><${element} message="${verdictWords[verdict]}">${xml(because ?? '')}</${element}></testcase>\n`;
+    return `${head}><${element} message="${outcomeWords[verdict]}">${xml(because ?? '')}</${element}></testcase>\n`;
   });
   const countOf = (element: string) => cases.filter(({ verdict }) => elements[verdict] === element).length;
   const counts =

@@ -414,6 +414,6 @@ export function totals(parts: readonly PartResult[]): Pick<GradeReport, 'points'
 export const isOpen = ({ verdict, of }: PropertyResult): boolean =>
   of > 0 && (verdict === 'not-established' || verdict === 'stopped');
 
-/** The points that a program would gain if all its open rules held. */
+/** The points that a program would gain if all its open rules held, not counting the bonus. */
 export const openPoints = ({ parts }: { readonly parts: readonly PartResult[] }): number =>
-  parts.reduce((sum, part) => sum + pointsOf(part, isOpen) - part.points, 0);
+  parts.filter(({ bonus }) => !bonus).reduce((sum, part) => sum + pointsOf(part, isOpen) - part.points, 0);

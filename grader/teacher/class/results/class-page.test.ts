@@ -80,6 +80,11 @@ test('a likely cause belongs to the run that is shown, and does not depend on th
   expect(await pageOf([student('a', changed({ cause: null })), ...withoutRuns.toReversed()])).not.toContain('A crash.');
 });
 
+test('the example of a mistake is never a run from a bonus part', async () => {
+  const inBonus = { ...half, failures: half.failures.map((it) => ({ ...it, part: 'D' })) };
+  expect(textOf(await pageOf([student('a', inBonus)]))).not.toContain('p2 was granted while p1');
+});
+
 test('a class without grades, without mistakes or without its reports still gets a page', async () => {
   expect(textOf(await pageOf([student('a', undefined)]))).toContain('Nobody has a grade yet.');
   const unasked = () => expect.unreachable('no report is needed');

@@ -14,7 +14,7 @@ import { staticPage } from '../../../web/page/pages.ts';
 import { renderCounterexamplePage } from '../../../web/report/html.ts';
 import { anonymous, canStandAlone, vocabularyOf } from './anonymous.ts';
 import { medianOfSorted } from './median.ts';
-import type { Result, Score } from './result.ts';
+import { attemptedParts, type Result, type Score } from './result.ts';
 
 type Student = Pick<Result, 'name' | 'id' | 'team' | 'score'>;
 
@@ -55,6 +55,8 @@ export async function classPage<S extends Student>(
     for (const mistake of own) {
       const failure = report?.failures.find(({ id, verdict }) => id === mistake.rule.id && verdict === 'violated');
       if (!report || !vocabulary || !failure?.counterexample) continue;
+      // A bonus part's tests check the earlier rules too, but most of the class could not follow such a run.
+      if (report.parts.some(({ id, bonus }) => bonus && id === failure.part)) continue;
       // A rule that includes those of an earlier lab has one cause for each of them.
       const { rule, cause } = failure.counterexample;
       if (rule === mistake.rule.rule && cause !== null && canStandAlone(cause, vocabulary)) mistake.causes.push(cause);
@@ -161,27 +163,32 @@ function pointsSection(scores: readonly Score[], ungraded: number): string {
 }
 
 function rulesSection(programs: readonly Score[], mistakes: readonly Mistake[], hasGroups: boolean): string {
-  const row = (results: readonly PropertyResult[]) => {
+  /** `tried`: how many programs the rate is out of. */
+  const row = (results: readonly PropertyResult[], tried: number, isBonus: boolean) => {
     const { id, rule, class: kind } = results[0] as PropertyResult; // no group is empty
     const failed = results.filter(({ verdict }) => verdict !== 'passed');
     const violated = failed.filter(({ verdict }) => verdict === 'violated' || verdict === 'remark').length;
-    const place = mistakes.findIndex((it) => it.rule.id === id) + 1;
+    const place = isBonus ? 0 : mistakes.findIndex((it) => it.rule.id === id) + 1;
     const name = place > 0 && violated > 0 ? `<a href="#mistake-${place}">${escaped(id)}</a>` : escaped(id);
     const bar = (times: number, style: string) =>
-      times === 0 ? '' : `<i class="${style}" style="--size:${percent(times, programs.length)}"></i>`;
+      times === 0 ? '' : `<i class="${style}" style="--size:${percent(times, tried)}"></i>`;
     const other = failed.length - violated;
     return (
       `<tr><th scope="row"><b>${name}</b> <small>${kind}</small><br>${escaped(rule)}</th>` +
       `<td><span class="share">${bar(violated, 'violated')}${bar(other, 'other')}</span>` +
-      `<b>${Math.round((100 * failed.length) / programs.length)}&nbsp;%</b></td>` +
+      `<b>${Math.round((100 * failed.length) / tried)}&nbsp;%</b></td>` +
       `<td>${violated}</td><td>${other}</td></tr>\n`
     );
   };
+  const attemptsByPart = groupedById(programs.flatMap(attemptedParts));
   const parts = [...groupedById(programs.flatMap((it) => it.parts)).values()].map((results) => {
     const { id, title, bonus } = results[0] as PartResult; // as above
-    const rows = [...groupedById(results.flatMap(listedRules)).values()].map(row);
+    const attempts = attemptsByPart.get(id) ?? [];
+    const tried = bonus ? attempts.length : programs.length;
+    const rows = [...groupedById(attempts.flatMap(listedRules)).values()].map((it) => row(it, tried, bonus));
+    const note = tried === programs.length ? '' : `<br><small>${attemptWords(tried, programs.length)}</small>`;
     const name = `Part ${escaped(id)}${bonus ? ' (bonus)' : ''} · ${escaped(title)}`;
-    return `<tbody><tr><th scope="rowgroup" colspan="4">${name}</th></tr>\n${rows.join('')}</tbody>`;
+    return `<tbody><tr><th scope="rowgroup" colspan="4">${name}${note}</th></tr>\n${rows.join('')}</tbody>`;
   });
   const heads = ['rule', 'failure rate', '<i class="violated"></i> violated', '<i class="other"></i> other'];
   return (
@@ -192,6 +199,11 @@ function rulesSection(programs: readonly Score[], mistakes: readonly Mistake[], 
     `<table><thead><tr>${heads.map((it) => `<th scope="col">${it}</th>`).join('')}</tr></thead>` +
     `${parts.join('\n')}</table></section>`
   );
+}
+
+function attemptWords(tried: number, all: number): string {
+  const rates = tried === 0 ? '' : ' The rates below are among those who tried.';
+  return `Not attempted by ${all - tried}.${rates}`;
 }
 
 async function mistakeSection({ rule, times, causes, example }: Mistake, place: number, all: number): Promise<string> {

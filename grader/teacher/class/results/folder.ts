@@ -115,6 +115,7 @@ export async function writeResults(out: string, all: ClassResults): Promise<void
   const suites = results.map(({ folder, score, concerns, grade }) => ({
     name: folder,
     parts: score?.parts ?? concerns[0]?.text ?? grade.notes.join(' '),
+    unattempted: score?.unattempted,
     properties: { grade: String(grade.points ?? grade.status), notes: grade.notes.join(' ') },
   }));
   const files = new Map([

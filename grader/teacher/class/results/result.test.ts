@@ -17,6 +17,8 @@ const reportOf = (changes: object = {}) =>
     parts: [],
     problems: [],
     unstarted: [],
+    tests: [],
+    asked: { part: null, test: null },
     ...changes,
   }) as unknown as GradeReport;
 const found = { kind: 'found', choices: [], remarks: [] };
@@ -34,7 +36,7 @@ test('only the parts that count add to the points and to the bonus', () => {
     { id: 'D', bonus: true, points: 7, of: 15 },
   ];
   const report = reportOf({ parts: parts.map((part) => ({ ...part, properties: [] })), bonus: 8 });
-  expect(testedOf(report, undefined)).toEqual(report);
+  expect(report).toMatchObject(testedOf(report, undefined));
   expect(resultFor({}, testedOf(report, ['B', 'D']))).toMatchObject({
     score: { points: 50, of: 60, bonus: 7, bonusOf: 15, parts: [{ id: 'B' }, { id: 'D' }] },
     grade: { points: 83.33, bonus: 7 },

@@ -4,12 +4,19 @@ import { groupBy } from '../../../engine/base/groups.ts';
 import { harmless, listOf } from '../../../engine/trace/text.ts';
 import { GAVE_UP } from '../../../grading/compiler/source-file.ts';
 import { isOpen } from '../../../grading/judge/lab/score.ts';
+import { problemsOutside, unattemptedParts } from '../../../grading/judge/lab/unattempted.ts';
 import type { GradeReport, PartResult } from '../../../grading/judge/report.ts';
 import { plural, verdictWords } from '../../../views/reports/style.ts';
 import type { Grade, Work } from '../gradebook/grade.ts';
 import type { Submission } from '../submissions/submission.ts';
 
-export type Score = Pick<GradeReport, 'points' | 'of' | 'bonus' | 'bonusOf' | 'parts'>;
+export interface Score extends Pick<GradeReport, 'points' | 'of' | 'bonus' | 'bonusOf' | 'parts'> {
+  /** The ids of the bonus parts that the student has left alone, if any. Their results must not count as failures. */
+  readonly unattempted?: readonly string[] | undefined;
+}
+
+export const attemptedParts = ({ parts, unattempted = [] }: Score): PartResult[] =>
+  parts.filter(({ id }) => !unattempted.includes(id));
 
 /** `missing`: there is no upload. `refused`: it cannot be graded. `failed`: the grader is to blame. */
 export interface NoGrade {
@@ -75,7 +82,8 @@ export type Tested = (Score & Pick<GradeReport, 'problems' | 'unstarted' | 'harm
 
 /** `counted`: the ids of the parts that count, if not all do. The others were tested because they can cap these. */
 export function testedOf(report: GradeReport, counted: readonly string[] | undefined): Tested {
-  const { points, of, bonus, bonusOf, problems, unstarted, harmSearchRuns } = report;
+  const { points, of, bonus, bonusOf, unstarted, harmSearchRuns } = report;
+  const unattempted = unattemptedParts(report);
   const others = report.parts.filter(({ id }) => counted?.includes(id) === false);
   const uncounted = (field: 'points' | 'of', isBonus: boolean) =>
     others.reduce((sum, part) => sum + (part.bonus === isBonus ? part[field] : 0), 0);
@@ -85,8 +93,9 @@ export function testedOf(report: GradeReport, counted: readonly string[] | undef
     bonus: bonus - uncounted('points', true),
     bonusOf: bonusOf - uncounted('of', true),
     parts: report.parts.filter((it) => !others.includes(it)),
-    problems,
+    problems: problemsOutside(unattempted, report),
     unstarted,
+    ...(unattempted.length > 0 && { unattempted }),
     ...(harmSearchRuns !== undefined && { harmSearchRuns }),
   };
 }
@@ -127,6 +136,7 @@ export function resultOf(
       bonus: report.bonus,
       bonusOf: report.bonusOf,
       parts: report.parts,
+      unattempted: report.unattempted,
     },
     ungraded: 'why' in found ? found.why : undefined,
     work,
@@ -164,15 +174,15 @@ function rosterConcerns(submission: Submission, grade: Grade): Concern[] {
   return found;
 }
 
-function programConcerns(
-  { points, bonus, parts, problems, unstarted, harmSearchRuns }: Exclude<Tested, NoGrade>,
-  upload: Submission['found'],
-): Concern[] {
+function programConcerns(tested: Exclude<Tested, NoGrade>, upload: Submission['found']): Concern[] {
+  const { points, bonus, problems, unstarted, harmSearchRuns } = tested;
+  const parts = attemptedParts(tested);
+  const requiredRules = parts.filter((part) => !part.bonus).flatMap(({ properties }) => properties);
   // The others have concerns of their own.
-  const first = parts.flatMap(({ properties }) => properties).find((it) => it.verdict !== 'rejected' && !isOpen(it));
+  const first = requiredRules.find((it) => it.verdict !== 'rejected' && !isOpen(it));
   const found = parts.flatMap((part) => {
     const ofPart = partConcerns(part);
-    // Otherwise the skeleton's own mistakes would put everyone who skips a bonus part up for review.
+    // Otherwise the skeleton's own mistakes would put everyone who has not begun a part up for review.
     return unstarted.includes(part.id) ? ofPart.filter(({ kind }) => kind !== 'hidden') : ofPart;
   });
   found.push(...capConcerns(parts, harmSearchRuns));
@@ -210,11 +220,11 @@ function capConcerns(parts: readonly PartResult[], harmSearchRuns: number | unde
   });
 }
 
-function partConcerns({ id, properties, cap }: PartResult): Concern[] {
+function partConcerns({ id, bonus, properties, cap }: PartResult): Concern[] {
   const hasMistake = cap?.cause === 'exception' || properties.some((it) => it.points < it.of && !isOpen(it));
   const unlessStopped = hasMistake ? 'hidden' : 'open';
   return properties.filter(isOpen).map((it) => ({
     kind: it.verdict === 'stopped' ? 'stopped' : unlessStopped,
-    text: `part ${id}, ${it.id}, ${it.of} ${it.of === 1 ? 'point' : 'points'}: ${it.because}`,
+    text: `part ${id}, ${it.id}, ${plural(it.of, bonus ? 'bonus point' : 'point')}: ${it.because}`,
   }));
 }
