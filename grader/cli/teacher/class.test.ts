@@ -166,6 +166,26 @@ test('every student of a large class gets their own report and their own source'
   }
 });
 
+function withMisspelledName() {
+  const course = newCourse('2099-01-01');
+  write(course.root, {
+    ...uploads('named', { 'Ada Lee': 90, 'Bob Stone': 70, 'Zoe Mueller': 100 }),
+    'roster.csv': 'id,name\ns1,Ada Lee\ns2,Bob Stone\ns3,Gus Olsen\ns4,Zoë Müller',
+  });
+  return course;
+}
+
+test('an upload with a misspelled name is offered to the closest name first, and does not count', async () => {
+  const { run, read } = withMisspelledName();
+  const printed = await run('class 00 named --roster roster.csv');
+  expect(printed).toMatch(
+    /No name on the roster is closer to Zoe Mueller than theirs.* 00,s4,upload,Zoe Mueller,REASON/,
+  );
+  expect(read('00/review.txt').match(/00,\w+,upload/g)).toEqual(['00,s4,upload', '00,s3,upload']);
+  expect(read('00/review.txt')).toContain('the name is closest to Zoë Müller (s4).');
+  expect(await run('gradebook')).toMatch(/Gus Olsen pending .* pending/);
+});
+
 test('results are refused if their folder is for another lab', async () => {
   const { root, run } = newCourse();
   await run('class 00 lab --out out');

@@ -117,7 +117,16 @@ export async function gradeClass(args: ClassArguments, context: Context): Promis
     '',
     ...(args.diff ? changes() : tableLines(opened.counted, results, style)),
     '',
-    ...reviewLines(results, style, ['guessed', 'stranger', 'refused', 'versions', 'failed', 'slow', 'byHand']),
+    ...reviewLines(results, style, [
+      'guessed',
+      'closest',
+      'stranger',
+      'refused',
+      'versions',
+      'failed',
+      'slow',
+      'byHand',
+    ]),
     ...overviewLines(results, style),
   ];
   terminal.out(`${lines.join('\n')}\n`);

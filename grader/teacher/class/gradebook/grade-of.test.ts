@@ -54,6 +54,8 @@ const cases: [title: string, expected: string, work: Partial<Work>, own?: Adjust
   ['versions and a guess', 'pending+0 guessed versions versions', { guesses, versions }],
   ['an unclaimed upload', 'pending+0 unclaimed unclaimed', { ...nothing, unclaimed: ['a'] }],
   ['many unclaimed uploads', 'pending+0 unclaimed unclaimed', { ...nothing, unclaimed: ['a', 'b', 'c', 'd'] }],
+  ['an upload with a similar name', 'pending+0 closest closest', { ...nothing, unclaimed: ['a'], closest: ['a'] }],
+  ['the same among others', 'pending+0 closest closest closest', { ...nothing, unclaimed: ['a', 'b'], closest: ['a'] }],
   ['nothing, despite an extension', 'missing+0 missing', { ...nothing, extension: afterDue(1) }],
   ['an empty draft', 'missing+0 missing', { ...nothing, isDraft: true, submitted: afterDue(1) }],
   ['a time without files', 'pending+0 absent', { ...nothing, submitted: afterDue(1) }],

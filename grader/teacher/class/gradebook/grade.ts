@@ -17,6 +17,8 @@ export interface Work extends Omit<Member, 'entry' | 'platformId'>, Timed {
   readonly versions?: readonly { readonly path: string; readonly points: string }[] | undefined;
   /** If there is no upload: the paths of uploads that belong to nobody, and could be this student's. */
   readonly unclaimed?: readonly string[] | undefined;
+  /** Those of them that resemble this student's name, and no other on the roster more. Both start with the closest. */
+  readonly closest?: readonly string[] | undefined;
   /** Uploads that seem to be this student's, but do not count until a person confirms that. `why`: the doubt. */
   readonly guesses?: readonly { readonly path: string; readonly why: string }[] | undefined;
   /** Present if this is such an upload, listed under its own name. A sentence that says whose it may be. */
@@ -37,6 +39,7 @@ export type Doubt =
   | 'versions'
   | 'guessed'
   | 'unconfirmed'
+  | 'closest'
   | 'unclaimed'
   | 'freeDays'
   | 'absent'
@@ -190,9 +193,14 @@ export function gradeOf(work: Work, terms: Terms, own: readonly Adjustment[]): G
     return conclude('pending');
   }
   if (work.unclaimed?.[0] !== undefined) {
-    const paths = work.unclaimed.slice(0, 3).join(' or ');
-    advise('unclaimed', `If ${paths} is theirs,`, 'upload', work.unclaimed.length === 1 ? paths : 'PATH');
-    advise('unclaimed', 'If they handed in nothing, move that upload away, or', 'override', '0');
+    const { closest = [] } = work;
+    const kind = closest.length > 0 ? 'closest' : 'unclaimed';
+    for (const path of closest)
+      advise(kind, `No name on the roster is closer to ${path} than theirs. If it is their upload,`, 'upload', path);
+    const others = work.unclaimed.filter((path) => !closest.includes(path));
+    const paths = others.slice(0, 3).join(' or ');
+    if (others.length > 0) advise(kind, `If ${paths} is theirs,`, 'upload', others.length === 1 ? paths : 'PATH');
+    advise(kind, 'If they handed in nothing, move that upload away, or', 'override', '0');
     return conclude('pending');
   }
   if (score === 'missing' && (work.submitted === undefined || work.isDraft)) {

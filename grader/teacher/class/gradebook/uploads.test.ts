@@ -60,7 +60,7 @@ describe('a guess never becomes a grade', () => {
 
   test('about an upload with a misspelled name', async () => {
     const root = courseWith({ ...uploads('lab', { ada: 90, 'ada (2)': 95, bbo: 80 }), 'roster.csv': 'id\nada\nbob' });
-    expect((await graded(root, withRoster)).lines[2]).toMatch(/^bob: pending, unclaimed/);
+    expect((await graded(root, withRoster)).lines[2]).toMatch(/^bob: pending, closest/);
     write(root, deciding('00,bob,upload,bbbo,Misspelled'));
     await expect(graded(root, lab)).rejects.toThrow('csv:2: No upload has a program at "bbbo". Did you mean "bbo"?');
     write(root, deciding('00,bob,upload,bbo,Misspelled'));

@@ -29,6 +29,7 @@ export interface NoGrade {
 export const concerns = {
   guessed: ['their upload?', 'An upload may be theirs, but does not count until you confirm that'],
   unconfirmed: ['owner guessed', 'No grade and no feedback: the owner of the upload is only a guess'],
+  closest: ['similar name', 'No grade: an upload that belongs to nobody has a name much like theirs'],
   stranger: ['not on the roster', 'Not on the roster, so left out of the gradebooks'],
   refused: ['no grade', 'No grade: the upload cannot be graded'],
   versions: ['pending', 'No grade: more than one program could be the one that counts'],
@@ -114,7 +115,8 @@ export function resultOf(
   ofVersions: readonly Tested[] = [],
 ): Result {
   const { found: upload, versions: programs, ...student } = submission;
-  const { entry, entries, platformId, lookalikes, isDefaultGroup, folder, team, returned, ...facts } = student;
+  const { entry, entries, platformId, lookalikes, isDefaultGroup, folder, team, returned, closestStudents, ...facts } =
+    student;
   const report = 'why' in found ? undefined : found;
   const tested = report && { points: report.points, of: report.of, bonus: report.bonus };
   const versions = programs?.map(({ path }, nth) => ({ path, points: pointsText(ofVersions[nth]) }));
@@ -156,15 +158,17 @@ export const withGroupsChecked = (results: readonly Result[]): Result[] =>
   });
 
 function rosterConcerns(submission: Submission, grade: Grade): Concern[] {
-  const { entry, isEnrolled, unconfirmed, isDefaultGroup, group, lookalikes } = submission;
+  const { entry, isEnrolled, unconfirmed, isDefaultGroup, group, lookalikes, closestStudents = [] } = submission;
   const found: Concern[] = [];
   if (grade.status === 'excused' && /\d/.test(entry?.grade ?? '')) {
     const text = `Excused, but it still shows ${entry?.grade}. In Moodle, remove that by hand.`;
     found.push({ kind: 'replaced', text });
   }
   if (!isEnrolled && !unconfirmed) {
-    const text = 'Download the roster again, or say whose upload it is with an adjustment of the kind "upload".';
-    found.push({ kind: 'stranger', text });
+    const names = closestStudents.map(({ name, id }) => (name === id ? name : `${name} (${id})`));
+    const hint = names.length === 0 ? '' : `On the roster, the name is closest to ${listOf(names)}. `;
+    const advice = 'Download the roster again, or say whose upload it is with an adjustment of the kind "upload".';
+    found.push({ kind: 'stranger', text: hint + advice });
   }
   if (isDefaultGroup && group) {
     const text = `Did the members of "${group}" really work together? Moodle cannot give them feedback files.`;

@@ -158,12 +158,22 @@ describe('an upload without a certain owner', () => {
     expect(submit([attempt('ada+ada?')], [ada])[0]?.guesses).toBeUndefined();
   });
 
+  test('is offered to the closest name on the whole roster, and to nobody else in their place', () => {
+    const roster = [member('adaline'), member('adalina-x'), bob];
+    const closestWith = (...attempts: ReadAttempt[]) =>
+      submit([attempt('eve'), attempt('adeline'), ...attempts], roster).flatMap(({ id, closest, unclaimed }) =>
+        closest ? { id, closest, unclaimed } : [],
+      );
+    expect(closestWith()).toEqual([{ id: 'adaline', closest: ['adeline'], unclaimed: ['adeline', 'eve'] }]);
+    expect(closestWith(attempt('adaline'))).toEqual([]);
+  });
+
   test("could be any missing student's, unless the platform rules that out", () => {
     const strays = [
       { kind: 'work', label: 'a.ts' },
       { kind: 'routine', label: 'index.html' },
     ] as Stray[];
-    expect(submit([attempt('eve'), attempt('unlisted')], [ada], {}, strays)[0]?.unclaimed).toEqual(['eve', 'a.ts']);
+    expect(submit([attempt('eve'), attempt('unlisted')], [ada], {}, strays)[0]?.unclaimed).toEqual(['a.ts', 'eve']);
     expect(submit([], [ada])).toEqual([
       {
         ...ada,

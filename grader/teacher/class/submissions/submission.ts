@@ -1,4 +1,5 @@
 /** Turns uploads into one submission per student: chooses the attempt that counts, and adds what the roster knows. */
+import { posix } from 'node:path';
 import { didYouMean } from '../../../engine/base/nearest.ts';
 import { harmless } from '../../../engine/trace/text.ts';
 import { UsageError } from '../../../grading/course/errors.ts';
@@ -16,15 +17,18 @@ import {
   type ReadAttempt,
 } from './attempts.ts';
 import type { Stray } from './batch.ts';
+import { suggestionsFor, type Unmatched } from './likeness.ts';
 import { caseless, folded, lateMarkIn, namesBoth, readingsOf } from './names.ts';
 import type { Owners } from './owners.ts';
 import { teamOf } from './team.ts';
 
-export interface Submission extends Member, Pick<Work, 'unclaimed' | 'guesses' | 'unconfirmed'> {
+export interface Submission extends Member, Pick<Work, 'unclaimed' | 'closest' | 'guesses' | 'unconfirmed'> {
   /** False if there is a roster, and this student is not known to be on it. */
   readonly isEnrolled: boolean;
   /** Without a roster: the other uploads whose names suggest the same student. */
   readonly lookalikes: readonly string[];
+  /** For an upload that may be from anyone on the roster: the students whose names are closest, if any is close. */
+  readonly closestStudents?: readonly Student[] | undefined;
   /** Whether the upload is that of Moodle's default group, which has everyone who is not in exactly one group. */
   readonly isDefaultGroup?: boolean;
   /** The name of this student's feedback folder: safe on every file system, and unique even if case is ignored. */
@@ -73,10 +77,10 @@ interface Owner {
 /** Sorted by name. Throws a UsageError if a claim names no upload. */
 export function submissionsOf(attempts: readonly ReadAttempt[], options: Options): Submission[] {
   const all = withClaims(ownersOf(attempts, options), options).sort((a, b) => byNameAndId(a.member, b.member));
-  const unclaimed = [
-    ...all.flatMap(({ enrolment, own }) => (enrolment === 'maybe' ? own : [])),
-    ...options.strays.filter(({ kind }) => kind === 'work'),
-  ].map(({ label }) => harmless(label));
+  const suggestions = suggestionsFor(
+    unmatchedIn(all, options),
+    all.flatMap(({ enrolment, member }) => (enrolment === 'roster' ? member : [])),
+  );
   const stems = all.map(({ member }) => folded(readingsOf(member.name).at(-1)?.stem ?? ''));
   const isFolder = ({ own }: Owner) => own[0]?.platform === 'folders';
   const taken = new Set<string>();
@@ -106,7 +110,9 @@ export function submissionsOf(attempts: readonly ReadAttempt[], options: Options
         ? `If ${paths} is theirs, confirm that with an adjustment of the kind "upload".`
         : 'Nothing was handed in.';
       const found = { kind: 'missing', why } as const;
-      const doubts = unclaimed.length === 0 ? {} : { unclaimed };
+      const unclaimed = suggestions.pathsFor(member);
+      const closest = unclaimed.filter((path) => suggestions.closestTo(path).includes(member));
+      const doubts = { ...(unclaimed.length > 0 && { unclaimed }), ...(closest.length > 0 && { closest }) };
       return { ...student, ...doubts, team: teamOf([member.id]), returned: undefined, found };
     }
     const { attempt, found, versions, contenders } = chosen;
@@ -125,6 +131,7 @@ export function submissionsOf(attempts: readonly ReadAttempt[], options: Options
     answered.add(name ?? '');
     const keys = students.length === 1 && isEnrolled ? upload?.students[0]?.keys : undefined;
     const used = labelsOf(contenders);
+    const closest = owner.enrolment === 'maybe' ? suggestions.closestTo(harmless(attempt.label)) : [];
     return {
       ...student,
       ...timingOf(chosen, owner, options),
@@ -136,8 +143,20 @@ export function submissionsOf(attempts: readonly ReadAttempt[], options: Options
       upload: harmless(attempt.label),
       entries: { used, superseded: labelsOf(own).filter((it) => !used.includes(it)) },
       versions: versions.length > 1 ? versions : undefined,
+      ...(closest.length > 0 && { closestStudents: closest.map(({ name, id }) => ({ name, id })) }),
     };
   });
+}
+
+/** The uploads and stray files that could be the work of anyone who has none. */
+function unmatchedIn(all: readonly Owner[], { strays }: Options): Unmatched[] {
+  const uploads = all
+    .filter(({ enrolment }) => enrolment === 'maybe')
+    .flatMap(({ member, own }) => own.map(({ label }) => ({ path: harmless(label), name: member.name })));
+  const files = strays
+    .filter(({ kind }) => kind === 'work')
+    .map(({ label }) => ({ path: harmless(label), name: posix.parse(label).name }));
+  return [...uploads, ...files];
 }
 
 const labelsOf = (attempts: readonly ReadAttempt[]): string[] =>
