@@ -3,22 +3,20 @@
 import type { GradedClass } from '../../teacher/class/class.ts';
 import type { OpenClass } from '../../teacher/class/open-class.ts';
 import { RECORDS } from '../../teacher/class/records/store.ts';
+import type { Result } from '../../teacher/class/results/result.ts';
+import { countUnmatched, enrolledIn } from '../../teacher/class/results/roll.ts';
 import { plural } from '../../views/reports/style.ts';
 
 type Line = readonly [name: string, words: string];
 
 export function contentsOf(graded: GradedClass, opened: OpenClass): Line[] {
   const { results, similarity, hasEdited, hasEarlier } = graded;
-  const concerned = results.filter(({ concerns }) => concerns.length > 0).length;
   const { pairs, published, earlier } = similarity;
   const alike =
     `${plural(pairs.length, 'pair')} of similar programs, ${published.length} similar to a program in solutions/` +
     `${opened.comparison.programs.length === 0 ? '' : `, ${earlier.length} to one from an earlier term`}`;
   return [
-    [
-      'review.txt',
-      concerned === 0 ? 'nothing to review' : `${plural(concerned, 'student')} to review before you release grades`,
-    ],
+    ['review.txt', reviewWords(results)],
     ['similarity.txt', alike],
     ['grades.csv', 'the grades, for a spreadsheet; junit.xml has each rule'],
     ['uploads.csv', 'what became of each entry of the submissions'],
@@ -31,6 +29,17 @@ export function contentsOf(graded: GradedClass, opened: OpenClass): Line[] {
     ...(hasEarlier ? [['earlier/', 'the feedback for students who are no longer in the class'] as const] : []),
     ...(hasEdited ? [['edited/', 'files you edited that were replaced by newer results'] as const] : []),
   ];
+}
+
+function reviewWords(results: readonly Result[]): string {
+  const concerned = results.filter(({ concerns }) => concerns.length > 0);
+  const students = enrolledIn(concerned).length;
+  const uploads = countUnmatched(concerned);
+  const counts = [
+    ...(students === 0 ? [] : [plural(students, 'student')]),
+    ...(uploads === 0 ? [] : [plural(uploads, 'unmatched upload')]),
+  ];
+  return counts.length === 0 ? 'nothing to review' : `${counts.join(' and ')} to review before you release grades`;
 }
 
 function feedbackAdvice({ withheldUntil }: GradedClass, { terms }: OpenClass): string {
@@ -60,7 +69,8 @@ function exportLines({ results, exported }: GradedClass, { sheet, platform }: Op
     return [['no moodle.csv', 'pass the grading worksheet with --roster']];
   if (sheet === undefined) return [];
   const { changed, isRepeated } = exported;
-  const omitted = results.filter(({ grade, entry }) => !entry || !['graded', 'excused'].includes(grade.status)).length;
+  const isOmitted = ({ grade, entry }: Result) => !entry || !['graded', 'excused'].includes(grade.status);
+  const omitted = enrolledIn(results).filter(isOmitted).length;
   const sentences = [
     `all grades, for the first upload: ${imports[sheet.platform]}`,
     sheet.maximum === 100 ? [] : `Scaled to a maximum of ${sheet.maximum}`,

@@ -186,6 +186,19 @@ test('an upload with a misspelled name is offered to the closest name first, and
   expect(await run('gradebook')).toMatch(/Gus Olsen pending .* pending/);
 });
 
+test('an upload with a misspelled name is not counted as another student', async () => {
+  const { root, run, read } = withMisspelledName();
+  const printed = await run('class 00 named --roster roster.csv');
+  const mention = 'Not counted: 1 upload not matched to anyone on the roster.';
+  expect(printed).toContain(`2 students in named, and 4 in roster.csv. ${mention}`);
+  expect(printed).toContain(`Graded: 2 of 4 (2 pending). Median: 80 points. Full marks: 0 students. ${mention}`);
+  expect(printed).toContain('2 students and 1 unmatched upload to review');
+  expect(printed).toContain('The feedback for 4 students has no report yet');
+  expect(read('00/class.html')).toContain('2 students graded, and 2 not. The median test score is <b>80 of');
+  write(root, { 'results/adjustments.csv': adjustments('00,s4,upload,Zoe Mueller,Misspelled') });
+  expect(await run('class 00 named --diff')).toContain('Gained: 1. Lost: 0.');
+});
+
 test('results are refused if their folder is for another lab', async () => {
   const { root, run } = newCourse();
   await run('class 00 lab --out out');

@@ -12,6 +12,7 @@ import { localGraders } from '../../teacher/class/grading/graders.ts';
 import { type Seeds, seedIdOf } from '../../teacher/class/grading/seeds.ts';
 import { type ClassOptions, openClass } from '../../teacher/class/open-class.ts';
 import { claimFolder } from '../../teacher/class/results/folder.ts';
+import { enrolledIn, unmatchedWords } from '../../teacher/class/results/roll.ts';
 import { diffLines, overviewLines, pointsOf, reviewLines, tableLines } from '../../teacher/class/results/tables.ts';
 import { accountWords } from '../../teacher/class/results/uploads.ts';
 import { formatTime } from '../../teacher/course/time.ts';
@@ -63,11 +64,12 @@ export async function gradeClass(args: ClassArguments, context: Context): Promis
     )
     .join(' and ');
   const enrolled = roster ? `, and ${roster.members.length} in ${roster.shown}` : '';
-  const uploaded = submissions.filter(({ found }) => found.kind !== 'missing').length;
+  const uploaded = enrolledIn(submissions).filter(({ found }) => found.kind !== 'missing').length;
   const parts = assignment.parts
     ? ` (${assignment.parts.length === 1 ? 'part' : 'parts'} ${assignment.parts.join(', ')})`
     : '';
-  warn(`Lab ${shortLab(lab.id)}${parts}: ${plural(uploaded, 'student')} in ${from}${enrolled}.`);
+  const unmatched = unmatchedWords(submissions);
+  warn(`Lab ${shortLab(lab.id)}${parts}: ${plural(uploaded, 'student')} in ${from}${enrolled}.${unmatched}`);
   if (
     (opened.terms.due ?? opened.terms.late) !== undefined &&
     !submissions.some((it) => it.submitted) &&
@@ -157,7 +159,7 @@ export async function gradeClass(args: ClassArguments, context: Context): Promis
   );
   terminal.out(`\n${paragraph(terminal, seedWords(seeds))}  ${reproducingCommand(lab.id, seeds)}\n`);
   if (graded.withheldUntil !== undefined)
-    terminal.out(`\n${paragraph(terminal, withheldWords(submissions.length, graded.withheldUntil))}`);
+    terminal.out(`\n${paragraph(terminal, withheldWords(enrolledIn(submissions).length, graded.withheldUntil))}`);
   mentionEdited(out, context);
   mentionMissingTests(lab.id, course.root, context);
   return results.some(({ concerns }) => concerns.some(({ kind }) => kind === 'failed')) ? exit.course : exit.ok;

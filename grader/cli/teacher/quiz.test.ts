@@ -42,7 +42,9 @@ const requests = () => vi.mocked(makeQuiz).mock.calls.map(([request]) => request
 
 test("a sheet has neither answers nor another student's questions, and needs a program that is certain", async () => {
   const { run, read } = newCourse();
-  expect(await run('quiz 00 lab')).toMatch(/2 sheets .*cy: The program could be .*stranger: Not on the roster/);
+  expect(await run('quiz 00 lab')).toMatch(
+    /2 sheets for 3 students. Not counted: 1 upload .*cy: The program could be .*stranger: Not on the roster/,
+  );
   const secrets = [...requests().map(({ seed }) => String(seed)), 'THE ANSWER'];
   const shownIn = (path: string) => secrets.map((it) => read(path).includes(it));
   expect(shownIn('sheets/ada.html')).toEqual([true, false, false]);

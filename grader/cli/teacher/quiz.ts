@@ -3,6 +3,7 @@ import { defaultJobs } from '../../grading/judge/workers/open-judge.ts';
 import { shownFrom } from '../../student/hand-in/files.ts';
 import { QUESTIONS } from '../../teacher/class/quiz/questions.ts';
 import { openQuiz, type QuizOptions, writeQuiz } from '../../teacher/class/quiz/quiz.ts';
+import { enrolledIn, unmatchedWords } from '../../teacher/class/results/roll.ts';
 import { displayNamesAmong } from '../../teacher/class/results/tables.ts';
 import { plural } from '../../views/reports/style.ts';
 import type { Context } from '../context.ts';
@@ -48,7 +49,8 @@ export async function quiz(args: QuizArguments, context: Context): Promise<ExitC
   const { sheets, skipped, replaced } = made;
   const displayName = displayNamesAmong(submissions);
   const namesIn = (some: typeof sheets) => some.map(({ student }) => displayName(student)).join('; ');
-  say(`Lab ${assignment.name}: ${plural(sheets.length, 'sheet')} for ${plural(all, 'student')}.`);
+  const students = plural(enrolledIn(submissions).length, 'student');
+  say(`Lab ${assignment.name}: ${plural(sheets.length, 'sheet')} for ${students}.${unmatchedWords(submissions)}`);
   if (skipped.length > 0) say('No sheet:');
   for (const { student, why } of skipped) say(`${displayName(student)}: ${why}`, '  ');
   const short = sheets.filter(({ questions }) => questions.length < QUESTIONS);

@@ -11,8 +11,8 @@ test('in a browser, the page is accessible, fits a phone, and opens the viewer',
   onTestFinished(() => browser.close());
   const page = await browser.newPage({ viewport: { width: 375, height: 700 } });
   const students = [
-    { id: 'a', name: 'Ada', team: 'a', score: sampleReport(halfWay) },
-    { id: 'b', name: 'Bob', team: 'b', score: sampleReport({}) },
+    { id: 'a', name: 'Ada', team: 'a', isEnrolled: true, score: sampleReport(halfWay) },
+    { id: 'b', name: 'Bob', team: 'b', isEnrolled: true, score: sampleReport({}) },
   ];
   await page.setContent(await classPage(loadManifest('00-warm-up'), students, ({ score }) => score));
   expect(await accessibilityViolations(page)).toEqual([]);

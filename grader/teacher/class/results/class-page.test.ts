@@ -14,7 +14,13 @@ const perfect = sampleReport({});
 const half = sampleReport(halfWay);
 const sample = half.failures.find(({ id }) => id === 'one-holder')?.counterexample as Counterexample;
 
-const student = (id: string, score: GradeReport | undefined, team = id, name = 'Sam') => ({ id, name, team, score });
+const student = (id: string, score: GradeReport | undefined, team = id, name = 'Sam') => ({
+  id,
+  name,
+  team,
+  score,
+  isEnrolled: true,
+});
 const pageOf = (students: readonly ReturnType<typeof student>[]) => classPage(lab, students, ({ score }) => score);
 /** What the page says, without the pages that it links to. */
 const textOf = (page: string) =>

@@ -15,8 +15,9 @@ import { renderCounterexamplePage } from '../../../web/report/html.ts';
 import { anonymous, canStandAlone, vocabularyOf } from './anonymous.ts';
 import { medianOfSorted } from './median.ts';
 import { attemptedParts, type Result, type Score } from './result.ts';
+import { enrolledIn, unmatchedWords } from './roll.ts';
 
-type Student = Pick<Result, 'name' | 'id' | 'team' | 'score'>;
+type Student = Pick<Result, 'name' | 'id' | 'team' | 'score' | 'isEnrolled' | 'upload'>;
 
 /** How many mistakes get a section: about as many as one lecture has time for. */
 const MISTAKES_MAX = 5;
@@ -39,15 +40,17 @@ interface Example {
 /** `reportOf` is called at most once for each program, and its result is not kept. Undefined: the report is lost. */
 export async function classPage<S extends Student>(
   lab: Manifest,
-  students: readonly S[],
+  results: readonly S[],
   reportOf: (student: S) => GradeReport | undefined,
 ): Promise<string> {
+  const students = enrolledIn(results);
   const graded = students.filter((it): it is S & { readonly score: Score } => it.score !== undefined);
   // The members of a group share one program.
   const authors = [...new Map(graded.map((it) => [it.team, it])).values()];
   const programs = authors.map(({ score }) => score);
   const mistakes = mistakesOf(programs);
-  const people = students.flatMap(({ name, id, team }) => [name, id, team]);
+  // An unmatched upload may have the name of a real student, so that must not show either.
+  const people = results.flatMap(({ name, id, team }) => [name, id, team]);
   const vocabulary = mistakes.length === 0 ? undefined : vocabularyOf(lab, people, courseRoot);
   for (const author of authors) {
     const own = mistakes.filter(({ rule }) => violatedIn(author.score).has(rule.id));
@@ -68,11 +71,12 @@ export async function classPage<S extends Student>(
   const title = `Lab ${shortLab(lab.id)} · ${lab.title} · how the class did`;
   const sections =
     graded.length === 0
-      ? ['<p>Nobody has a grade yet.</p>']
+      ? [`<p>Nobody has a grade yet.${unmatchedWords(results)}</p>`]
       : [
           pointsSection(
             graded.map(({ score }) => score),
             students.length - graded.length,
+            unmatchedWords(results),
           ),
           rulesSection(programs, mistakes, programs.length < graded.length),
           ...(await Promise.all(mistakes.map((it, place) => mistakeSection(it, place + 1, programs.length)))),
@@ -131,7 +135,7 @@ function groupedById<T extends { readonly id: string }>(items: readonly T[]): Ma
 const percent = (some: number, all: number): string => `${Math.round((1000 * some) / all) / 10}%`;
 
 /** Up to ten ranges of equal width, and full marks on their own. */
-function pointsSection(scores: readonly Score[], ungraded: number): string {
+function pointsSection(scores: readonly Score[], ungraded: number, unmatched: string): string {
   const points = scores.map((it) => it.points).sort((a, b) => a - b);
   const of = Math.max(...scores.map((it) => it.of));
   const width = Math.max(1, Math.ceil(of / 10));
@@ -156,7 +160,8 @@ function pointsSection(scores: readonly Score[], ungraded: number): string {
     ...(withBonus === 0 ? [] : [`${plural(withBonus, 'student')} also earned bonus points.`]),
   ];
   return (
-    `<section><h2>Points</h2><p>${sentences.join(' ')}</p><figure><ol class="histogram">${bars.join('\n')}</ol>` +
+    `<section><h2>Points</h2><p>${sentences.join(' ')}${unmatched}</p>` +
+    `<figure><ol class="histogram">${bars.join('\n')}</ol>` +
     '<figcaption>Distribution of test scores, before scaling, penalties and adjustments</figcaption>' +
     '</figure></section>'
   );

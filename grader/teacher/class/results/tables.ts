@@ -9,6 +9,7 @@ import { csvOf } from '../csv.ts';
 import { type Grade, rounded } from '../gradebook/grade.ts';
 import { medianOfSorted } from './median.ts';
 import { concerns, type Result } from './result.ts';
+import { enrolledIn, unmatchedWords } from './roll.ts';
 
 const NAME_MAX = 28;
 
@@ -76,7 +77,8 @@ function remarkOn({ status, isOverridden, late }: Grade): string {
 }
 
 /** The median, and the rules that the most students violated. */
-export function overviewLines(results: readonly Result[], style: Style): string[] {
+export function overviewLines(all: readonly Result[], style: Style): string[] {
+  const results = enrolledIn(all);
   const scores = results.flatMap(({ score }) => score ?? []);
   const points = results.flatMap(({ grade }) => grade.points ?? []).sort((a, b) => a - b);
   const median = rounded(medianOfSorted(points));
@@ -97,7 +99,7 @@ export function overviewLines(results: readonly Result[], style: Style): string[
       ? []
       : [`Most often violated: ${most.map(([rule, times]) => `${rule} (${times})`).join(', ')}.`]),
   ];
-  return hang('', sentences.join(' '), style.width);
+  return hang('', sentences.join(' ') + unmatchedWords(all), style.width);
 }
 
 /** `kinds`: only these concerns. */
@@ -116,18 +118,26 @@ export function reviewLines(results: readonly Result[], style: Style, kinds = Ob
   });
 }
 
-/** What `diffLines` compares. `rules`: "B one-holder" → its points, adding up to the grade; null without a grade. */
-export type Points = readonly (Pick<Result, 'name' | 'id'> & { readonly rules: Record<string, number> | null })[];
+interface StudentPoints extends Pick<Result, 'name' | 'id'> {
+  /** "B one-holder" → its points, adding up to the grade; null without a grade. */
+  readonly rules: Record<string, number> | null;
+  /** Set for an upload that is not matched to anyone on the roster. Older records do not say. */
+  readonly isUnmatched?: true;
+}
+
+/** What `diffLines` compares. */
+export type Points = readonly StudentPoints[];
 
 export const pointsOf = (results: readonly Result[]): Points =>
-  results.map(({ name, id, score, grade }) => {
-    if (grade.points === undefined) return { name, id, rules: null };
+  results.map(({ name, id, isEnrolled, score, grade }): StudentPoints => {
+    const student = isEnrolled ? { name, id } : { name, id, isUnmatched: true as const };
+    if (grade.points === undefined) return { ...student, rules: null };
     const rules = (score?.parts ?? []).flatMap((part) => [
       ...part.properties.map((it) => [`${part.id} ${it.id}`, it.points]),
       [`${part.id} deductions`, part.properties.reduce((left, it) => left - it.points, part.points)],
     ]);
     const rest = rounded(grade.points + grade.bonus - (score?.points ?? 0) - (score?.bonus ?? 0));
-    return { name, id, rules: Object.fromEntries([...rules, ['scaling and adjustments', rest]]) };
+    return { ...student, rules: Object.fromEntries([...rules, ['scaling and adjustments', rest]]) };
   });
 
 /** Undefined if the student was not in that run. */
@@ -140,9 +150,10 @@ function totalText(rules: PointsByRule): string {
   return rules === null ? 'no grade' : String(totalPoints(rules));
 }
 
-/** Who gains and who loses points, including the bonus. The biggest loss comes first. */
+/** Who on the roster gains and who loses points, including the bonus. The biggest loss comes first. */
 export function diffLines({ parts }: Parts, before: Points, now: Points, style: Style): string[] {
-  const everybody = [...now, ...before.filter(({ id }) => !now.some((it) => it.id === id))];
+  const gone = before.filter(({ id }) => !now.some((it) => it.id === id));
+  const everybody = [...now, ...gone].filter(({ isUnmatched }) => !isUnmatched);
   const displayName = displayNamesAmong(everybody);
   const signed = (n: number) => `${n > 0 ? '+' : ''}${n}`;
   const changes = everybody.flatMap((student) => {
