@@ -270,6 +270,15 @@ describe('a teacher', () => {
     expect(read('results/gradebook.csv')).toMatch(/^ada,.*100/m);
   });
 
+  test('appeal and desk', async () => {
+    expect(await run('class 20 uploads')).toMatch(/^0 /);
+    expect(await run('appeal ada')).toMatch(/^0 .*election\.ts .*100 of 100, which is the same as/);
+    const desk = start('desk --no-open');
+    await see(desk, /Ctrl-C/);
+    const response = await fetch(`${/http\S+/.exec(desk.printed())}api/overview`, { method: 'POST', body: 'null' });
+    expect(await response.json()).toMatchObject({ rows: [{ id: 'ada', cells: [100] }] });
+  });
+
   test('quiz', async () => {
     expect(await run('quiz 20 uploads')).toMatch(/^0 .*1 sheet for 1 student.* file: "results\/quiz-20\/marks.csv"/);
     expect(read('results/quiz-20/key.html')).toMatch(/1\. What does your handler do.*3\. What breaks.*<svg/s);

@@ -3,6 +3,7 @@
 import type { GradedClass } from '../../teacher/class/class.ts';
 import type { OpenClass } from '../../teacher/class/open-class.ts';
 import { RECORDS } from '../../teacher/class/records/store.ts';
+import { unreturnedAmong, unreturnedWords } from '../../teacher/class/results/feedback.ts';
 import type { Result } from '../../teacher/class/results/result.ts';
 import { countUnmatched, enrolledIn } from '../../teacher/class/results/roll.ts';
 import { plural } from '../../views/reports/style.ts';
@@ -90,5 +91,6 @@ function exportLines({ results, exported }: GradedClass, { sheet, platform }: Op
 function feedbackLines({ results }: GradedClass, { platform }: OpenClass): Line[] {
   if (!results.some(({ returned }) => returned)) return [];
   const action = platform === 'moodle' ? 'Upload multiple feedback files in a zip' : 'Re-upload submissions';
-  return [[`${platform}-feedback.zip`, `for "${action}"`]];
+  const others = unreturnedAmong(results);
+  return [[`${platform}-feedback.zip`, `for "${action}"${others.length === 0 ? '' : `. ${unreturnedWords(others)}`}`]];
 }

@@ -57,7 +57,7 @@ test.each(['--seeds-per-student', '--same-seeds'])('%s is refused before anythin
 test('an older folder in which each student has their own seeds keeps them, and says so', async () => {
   const { root, run, grade } = newCourse();
   writeRecords(join(root, 'results/00'), { grading: { lab: '00-warm-up', sameSeeds: false, key: hashOf(testKey) } });
-  expect(await run('class 00 lab')).toMatch(/each student has their own seeds.*--official --student ID/s);
+  expect(await run('class 00 lab')).toMatch(/each student has their own seeds.*appeal ID 00/s);
   expect(grade.mock.calls.map(([task]) => task.official.student)).toEqual(['ada', 'bob']);
 });
 

@@ -2,28 +2,31 @@
 import { join } from 'node:path';
 import { shorten } from '../../engine/trace/text.ts';
 import { UsageError } from '../../grading/course/errors.ts';
-import { EVERYBODY } from '../../grading/judge/lab/official.ts';
+import type { Manifest } from '../../grading/course/manifest.ts';
 import { defaultJobs } from '../../grading/judge/workers/open-judge.ts';
 import { readCourseKey } from '../../grading/loader/course-key.ts';
-import { shownFrom } from '../../student/hand-in/files.ts';
+import { isWithin, shownFrom } from '../../student/hand-in/files.ts';
 import { runClass } from '../../teacher/class/class.ts';
 import type { ClassProgress } from '../../teacher/class/grading/grade-class.ts';
 import { localGraders } from '../../teacher/class/grading/graders.ts';
-import { type Seeds, seedIdOf } from '../../teacher/class/grading/seeds.ts';
+import type { Seeds } from '../../teacher/class/grading/seeds.ts';
 import { type ClassOptions, openClass } from '../../teacher/class/open-class.ts';
+import { destinationOf, foldersToLock } from '../../teacher/class/open-uploads.ts';
 import { claimFolder } from '../../teacher/class/results/folder.ts';
 import { enrolledIn, unmatchedWords } from '../../teacher/class/results/roll.ts';
 import { diffLines, overviewLines, pointsOf, reviewLines, tableLines } from '../../teacher/class/results/tables.ts';
 import { accountWords } from '../../teacher/class/results/uploads.ts';
+import { skippedIn } from '../../teacher/class/submissions/batch.ts';
 import { formatTime } from '../../teacher/course/time.ts';
-import { shortLab } from '../../views/reports/commands.ts';
+import { quoted, shortLab } from '../../views/reports/commands.ts';
 import { plural, sanitised, styleOf } from '../../views/reports/style.ts';
-import type { Context } from '../context.ts';
+import type { Context, Course } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { progressBar } from '../progress.ts';
 import { listing, paragraph } from '../say.ts';
 import { contentsOf } from './class-contents.ts';
 import { mentionEdited } from './edited-files.ts';
+import { folderForNewKey, withFolders } from './locking.ts';
 import { mentionMissingTests } from './missing-tests.ts';
 import { courseKey } from './official-key.ts';
 
@@ -48,10 +51,21 @@ export async function gradeClass(args: ClassArguments, context: Context): Promis
       `${args.sameSeeds ? '--same-seeds' : '--seeds-per-student'} no longer exists: a class shares its seeds, so that ` +
         'equal programs get equal points. Run the command without it. Existing results keep their seeds.',
     );
-  const { terminal, cwd, signal } = context;
-  const warn = (text: string) => terminal.err(paragraph(terminal, text));
   const course = await context.course();
   const lab = await course.lab(args.lab);
+  const where = { root: course.root, cwd: context.cwd };
+  const folders = () => [...foldersToLock(destinationOf(lab, args, where)), ...folderForNewKey(course.root, context)];
+  return withFolders(folders, context, () => gradeAndReport(lab, args, course, context));
+}
+
+async function gradeAndReport(
+  lab: Manifest,
+  args: ClassArguments,
+  course: Course,
+  context: Context,
+): Promise<ExitCode> {
+  const { terminal, cwd, signal } = context;
+  const warn = (text: string) => terminal.err(paragraph(terminal, text));
   terminal.status('Reading the submissions …');
   const opened = await openClass(lab, args, { root: course.root, cwd });
   const { platform, submissions, batches, roster, out, assignment } = opened;
@@ -132,7 +146,7 @@ export async function gradeClass(args: ClassArguments, context: Context): Promis
     ...overviewLines(results, style),
   ];
   terminal.out(`${lines.join('\n')}\n`);
-  const strays = opened.strays.flatMap(({ label, kind }) => (kind === 'routine' ? [] : label));
+  const strays = skippedIn(opened.strays);
   terminal.out(paragraph(terminal, `Found ${accountWords(graded.accounts)}.`));
   if (strays.length > 0)
     terminal.out(
@@ -153,11 +167,12 @@ export async function gradeClass(args: ClassArguments, context: Context): Promis
     return exit.usage;
   }
   terminal.out(`\nIn ${shownOut}:\n${listing(terminal, contentsOf(graded, opened))}`);
+  const isInCourse = opened.course !== undefined && isWithin(opened.course.results, out);
   const adjustments = shownFrom(cwd, opened.adjustmentsFile);
-  terminal.out(
-    `\n${paragraph(terminal, `For overrides, extensions and comments, edit ${adjustments} and run this again.`)}`,
-  );
-  terminal.out(`\n${paragraph(terminal, seedWords(seeds))}  ${reproducingCommand(lab.id, seeds)}\n`);
+  const advice = `To review the grades and adjust them, edit ${adjustments} and run this again, or open the desk:`;
+  terminal.out(`\n${paragraph(terminal, advice)}  npx lockstep desk${isInCourse ? '' : ` ${quoted(shownOut)}`}\n`);
+  const appeal = `npx lockstep appeal ID ${assignment.name}${isInCourse ? '' : ` --results ${quoted(shownOut)}`}`;
+  terminal.out(`\n${paragraph(terminal, seedWords(seeds))}  ${appeal}\n`);
   if (graded.withheldUntil !== undefined)
     terminal.out(`\n${paragraph(terminal, withheldWords(enrolledIn(submissions).length, graded.withheldUntil))}`);
   mentionEdited(out, context);
@@ -170,11 +185,6 @@ const seedWords = ({ sameSeeds }: Seeds): string =>
     ? 'Everyone was graded with the same secret seeds. To reproduce a result:'
     : 'In this folder of results, each student has their own seeds, so equal programs may get different points. ' +
       'To reproduce a result:';
-
-function reproducingCommand(lab: string, seeds: Seeds): string {
-  const id = seedIdOf(seeds, 'ID');
-  return `npx lockstep grade ${shortLab(lab)} --path DIR --official${id === EVERYBODY ? '' : ` --student ${id}`}`;
-}
 
 const withheldWords = (students: number, until: number): string =>
   `The feedback for ${plural(students, 'student')} has no report yet, and class.html has none of their runs. ` +

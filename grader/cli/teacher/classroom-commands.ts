@@ -3,8 +3,10 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { Platform } from '../../student/hand-in/hosted.ts';
 import { labAndPart } from '../../teacher/course/assignment-name.ts';
 import { parseTime, type Time } from '../../teacher/course/time.ts';
-import { type Commands, day, labHelp, partLetter, platform, positive } from '../flags.ts';
+import { type Commands, day, labHelp, partLetter, platform, portNumber, positive } from '../flags.ts';
+import type { AppealArguments } from './appeal.ts';
 import type { ClassArguments } from './class.ts';
+import type { DeskArguments } from './desk.ts';
 import type { GradebookArguments } from './gradebook.ts';
 import type { HandoutArguments } from './handout.ts';
 import type { QuizArguments } from './quiz.ts';
@@ -102,7 +104,7 @@ export function classroomCommands({ add, context, end }: Commands): void {
       if (submissions === undefined) command.error("error: missing required argument 'submissions'");
       return end(await (await import('./quiz.ts')).quiz({ ...args, submissions }, context));
     });
-  add('gradebook', 'combine the lab results and other marks into one table for the term')
+  add('gradebook', "write the term's table, its exports, and the feedback on quizzes and exams")
     .argument('[folders...]', 'folders with results from `class` (default: the one in course.yaml)')
     .option('--out <file>', 'where to write the table (default: gradebook.csv, with the results)')
     .addOption(allowLower())
@@ -110,6 +112,23 @@ export function classroomCommands({ add, context, end }: Commands): void {
     .action(async (folders: string[], flags: Omit<GradebookArguments, 'folders'>) => {
       const { gradebook } = await import('./gradebook.ts');
       end(await gradebook({ ...flags, folders }, context));
+    });
+  add('desk', 'open a page to review grades, hear appeals, adjust, mark exams and return results')
+    .argument('[folders...]', 'folders with results (default: the one in course.yaml)')
+    .option('--port <n>', 'the port to serve the page on (default: a free one)', portNumber)
+    .option('--no-open', 'print the address, but do not open a browser')
+    .action(async (folders: string[], flags: Omit<DeskArguments, 'folders'>) => {
+      const { desk } = await import('./desk.ts');
+      end(await desk({ ...flags, folders }, context));
+    });
+  add('appeal', 'show the files that counted for a student, grade them again, and explain the grade')
+    .showHelpAfterError('For example: npx lockstep appeal ada@example.edu 05')
+    .argument('<student>', 'an id or a name')
+    .argument('[work]', 'a lab such as 05, or a column such as exam-05 (default: all of them)')
+    .option('--results <folders...>', 'folders with results from `class` (default: the one in course.yaml)')
+    .action(async (student: string, work: string | undefined, flags: Pick<AppealArguments, 'results'>) => {
+      const { appeal } = await import('./appeal.ts');
+      end(await appeal({ ...flags, student, work }, context));
     });
   add('worker', 'grade submissions queued by `class --queue`, until Ctrl-C')
     .requiredOption('--queue <url>', 'redis://host:6379')

@@ -11,8 +11,9 @@ import { plural } from '../../views/reports/style.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { listing, paragraph } from '../say.ts';
-import { sayHowMarksCount } from './counting-marks.ts';
+import { sayHowMarksCount, sayHowToMark } from './counting-marks.ts';
 import { mentionEdited } from './edited-files.ts';
+import { folderForNewKey, withFolders } from './locking.ts';
 import { courseKey } from './official-key.ts';
 
 export interface ExamArguments extends ExamOptions {
@@ -26,10 +27,15 @@ export async function exam({ lab, handIns, ...options }: ExamArguments, context:
   if (options.replace && handIns === undefined)
     throw new UsageError(`A student's exam is never replaced. ${HOW_TO_START_AGAIN} Otherwise, use another --round.`);
   const course = await context.course();
-  const opened = openExam(await course.lab(lab), options, { root: course.root, cwd: context.cwd });
-  if (handIns === undefined) await set(opened, context);
-  else await mark(opened, handIns, context);
-  mentionEdited(opened.folder, context);
+  const manifest = await course.lab(lab);
+  const open = () => openExam(manifest, options, { root: course.root, cwd: context.cwd });
+  const folders = () => [open().folder, ...(handIns === undefined ? folderForNewKey(course.root, context) : [])];
+  await withFolders(folders, context, async () => {
+    const opened = open();
+    if (handIns === undefined) await set(opened, context);
+    else await mark(opened, handIns, context);
+    mentionEdited(opened.folder, context);
+  });
   return exit.ok;
 }
 
@@ -84,7 +90,7 @@ async function mark(opened: OpenExam, handIns: string, { terminal, cwd }: Contex
     'To review:': pending.flatMap((it) =>
       it.remarks.length > 0 ? `${nameAndId(it.exam)}: ${it.remarks.join(' ')}` : [],
     ),
-    'No hand-in. If none is coming, enter "missing" or "excused" under "mark":': pending.flatMap((it) =>
+    'No hand-in. If none is coming, enter "missing" or "excused" as their total:': pending.flatMap((it) =>
       it.files.length === 0 && it.remarks.length === 0 ? nameAndId(it.exam) : [],
     ),
   };
@@ -92,15 +98,12 @@ async function mark(opened: OpenExam, handIns: string, { terminal, cwd }: Contex
     if (lines.length > 0) terminal.out(`\n${paragraph(terminal, heading)}`);
     for (const line of lines) say(line, '  - ');
   }
-  const contents = [
-    ['marking.html', "each student's sentences, with the model answer and the replayed run"],
-    ['marks.csv', 'fill in the empty cells for runs and causes; the gradebook adds them up'],
-  ] as const;
-  terminal.out(`\nIn ${shownFrom(cwd, opened.folder)}:\n${listing(terminal, contents)}\n`);
+  terminal.out('\n');
   say(pending.length === 0 ? 'Every row is complete.' : `Still to complete: ${plural(pending.length, 'row')}.`);
   const settled = exams.filter((it) => it.remarks.length > 0 && !pending.includes(it));
-  if (settled.length > 0) say(`marking.html has remarks on ${plural(settled.length, 'complete row')}.`);
+  if (settled.length > 0) say(`The desk also has remarks on ${plural(settled.length, 'complete row')}.`);
+  sayHowToMark(opened, cwd, terminal);
   // A column of its own would leave everybody who did not resit without a total.
-  if ((opened.round ?? 1) > 1) say(`To count a resit, enter its total under "mark" in the first round's marks.csv.`);
+  if ((opened.round ?? 1) > 1) say(`To count a resit, enter its total as the student's total for the first round.`);
   else sayHowMarksCount(opened, opened.root, terminal);
 }

@@ -1,19 +1,28 @@
 /** `lockstep gradebook [folders...]`: prints the term's table, writes it as CSV, and says what is not final yet. */
+
+import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { widthOf } from '../../engine/trace/text.ts';
 import { UsageError } from '../../grading/course/errors.ts';
-import { shownFrom } from '../../student/hand-in/files.ts';
+import { shownFrom, Unwritten } from '../../student/hand-in/files.ts';
 import { gradeCell } from '../../teacher/class/gradebook/grade.ts';
-import { termOf, writeGradebook } from '../../teacher/class/gradebook/term.ts';
+import { MARKS_FILE } from '../../teacher/class/gradebook/marks.ts';
+import { assessmentsOfTerm, foldersOfTerm, type TermSource, termOf } from '../../teacher/class/gradebook/term.ts';
+import { exportsFolderOf } from '../../teacher/class/gradebook/term-exports.ts';
+import { tablePathOf, writeGradebook } from '../../teacher/class/gradebook/term-table.ts';
+import { readAssessment } from '../../teacher/class/marking/assessment.ts';
+import { returnMarks } from '../../teacher/class/marking/return-marks.ts';
 import { recoverRecords } from '../../teacher/class/records/store.ts';
+import { FEEDBACK } from '../../teacher/class/results/feedback.ts';
 import { displayNamesAmong } from '../../teacher/class/results/tables.ts';
-import { loadCourseFile } from '../../teacher/course/course-file.ts';
 import { clip, padEnd, padStart } from '../../views/reports/layout.ts';
 import { plural, sanitised, styleOf } from '../../views/reports/style.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { paragraph } from '../say.ts';
 import { mentionEdited } from './edited-files.ts';
+import { withFolders } from './locking.ts';
+import { termSourceOf } from './term-source.ts';
 
 export interface GradebookArguments {
   readonly folders: readonly string[];
@@ -27,18 +36,19 @@ const NAME_MAX = 28;
 
 export async function gradebook(args: GradebookArguments, context: Context): Promise<ExitCode> {
   if (args.recover !== undefined) return recover(args.recover, context);
+  const { cwd } = context;
+  const { root } = await context.course();
+  const source = () => termSourceOf(args.folders, root, cwd, 'npx lockstep gradebook ../lab1-results');
+  const tablePath = () => (args.out === undefined ? tablePathOf(source()) : resolve(cwd, args.out));
+  const folders = () => [...foldersOfTerm(source()), ...assessmentsOfTerm(source()), dirname(tablePath())];
+  return withFolders(folders, context, () => writeAndReport(source(), tablePath(), args, context));
+}
+
+async function writeAndReport(source: TermSource, out: string, args: GradebookArguments, context: Context) {
   const { terminal, cwd } = context;
-  const course = loadCourseFile((await context.course()).root);
-  const folders = args.folders.length > 0 ? args.folders.map((it) => resolve(cwd, it)) : [course?.results ?? []].flat();
-  const [first] = folders;
-  if (first === undefined)
-    throw new UsageError(
-      'There is no course.yaml to say where the results are. Name their folders: npx lockstep gradebook ../lab1-results',
-    );
-  const term = termOf(folders, course, cwd);
+  const { course } = source;
+  const term = termOf(source.folders, course, cwd);
   const { columns, rows, hasFreeDays, ungraded, stale } = term;
-  const home = args.folders.length === 0 || (folders.length === 1 && term.classes.size > 1) ? first : dirname(first);
-  const out = args.out === undefined ? join(home, 'gradebook.csv') : resolve(cwd, args.out);
   writeGradebook(out, shownFrom(cwd, out), term, args.allowLower);
 
   const style = styleOf(terminal);
@@ -87,12 +97,43 @@ export async function gradebook(args: GradebookArguments, context: Context): Pro
   ];
   for (const text of sentences) terminal.out(paragraph(terminal, text));
   terminal.out(paragraph(terminal, `The table is in ${shownFrom(cwd, out)}, with the reason for every adjustment.`));
+  if (term.platforms.length > 0) {
+    const exports = shownFrom(cwd, join(dirname(out), exportsFolderOf(out)));
+    const what = columns.some(({ file }) => file) ? 'The marks and the total are' : 'The total is';
+    terminal.out(paragraph(terminal, `${what} ready to import in ${exports}, out of 100.`));
+  }
+  for (const folder of assessmentsOfTerm(source)) await writeFeedbackIn(folder, context);
   mentionEdited(dirname(out), context);
   return exit.ok;
 }
 
-function recover(folder: string, { terminal, cwd }: Context): ExitCode {
-  const outcome = recoverRecords(resolve(cwd, folder));
+/** The table has been written by now, so a quiz or an exam that cannot have feedback is not an error. */
+async function writeFeedbackIn(folder: string, context: Context): Promise<void> {
+  const { terminal, cwd } = context;
+  if (!existsSync(join(folder, MARKS_FILE))) return;
+  try {
+    const assessment = readAssessment(folder, cwd);
+    const count = await returnMarks(assessment);
+    const where = shownFrom(cwd, join(folder, FEEDBACK));
+    if (count > 0)
+      terminal.out(
+        paragraph(terminal, `Feedback on ${assessment.name} for ${plural(count, 'student')} is in ${where}.`),
+      );
+    mentionEdited(folder, context);
+  } catch (error) {
+    if (!(error instanceof UsageError) || error instanceof Unwritten) throw error;
+    terminal.err(paragraph(terminal, `No feedback was written in ${shownFrom(cwd, folder)}. ${error.message}`));
+  }
+}
+
+async function recover(folder: string, context: Context): Promise<ExitCode> {
+  const { terminal, cwd } = context;
+  const path = resolve(cwd, folder);
+  const outcome = await withFolders(
+    () => [path],
+    context,
+    () => recoverRecords(path),
+  );
   if (outcome === 'none')
     throw new UsageError(`${folder} has no records. Pass the folder that the error message named.`);
   const words = {

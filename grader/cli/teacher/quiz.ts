@@ -1,17 +1,19 @@
 /** `lockstep quiz <lab> <submissions>`: writes the sheets and the key, and says how the marks reach the gradebook. */
+import type { Manifest } from '../../grading/course/manifest.ts';
 import { defaultJobs } from '../../grading/judge/workers/open-judge.ts';
 import { shownFrom } from '../../student/hand-in/files.ts';
 import { QUESTIONS } from '../../teacher/class/quiz/questions.ts';
-import { openQuiz, type QuizOptions, writeQuiz } from '../../teacher/class/quiz/quiz.ts';
+import { openQuiz, type QuizOptions, quizDestinationOf, writeQuiz } from '../../teacher/class/quiz/quiz.ts';
 import { enrolledIn, unmatchedWords } from '../../teacher/class/results/roll.ts';
 import { displayNamesAmong } from '../../teacher/class/results/tables.ts';
 import { plural } from '../../views/reports/style.ts';
-import type { Context } from '../context.ts';
+import type { Context, Course } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { progressBar } from '../progress.ts';
 import { listing, paragraph } from '../say.ts';
-import { sayHowMarksCount } from './counting-marks.ts';
+import { sayHowMarksCount, sayHowToMark } from './counting-marks.ts';
 import { mentionEdited } from './edited-files.ts';
+import { folderForNewKey, withFolders } from './locking.ts';
 import { courseKey } from './official-key.ts';
 
 export interface QuizArguments extends QuizOptions {
@@ -20,10 +22,16 @@ export interface QuizArguments extends QuizOptions {
 }
 
 export async function quiz(args: QuizArguments, context: Context): Promise<ExitCode> {
-  const { terminal, cwd, signal } = context;
-  const say = (text: string, lead?: string) => terminal.out(paragraph(terminal, text, lead));
   const course = await context.course();
   const lab = await course.lab(args.lab);
+  const where = { root: course.root, cwd: context.cwd };
+  const folders = () => [...quizDestinationOf(lab, args, where).locked, ...folderForNewKey(course.root, context)];
+  return withFolders(folders, context, () => writeAndReport(lab, args, course, context));
+}
+
+async function writeAndReport(lab: Manifest, args: QuizArguments, course: Course, context: Context): Promise<ExitCode> {
+  const { terminal, cwd, signal } = context;
+  const say = (text: string, lead?: string) => terminal.out(paragraph(terminal, text, lead));
   terminal.status('Reading the submissions …');
   const opened = await openQuiz(lab, args, { root: course.root, cwd });
   const { submissions, assignment, folder } = opened;
@@ -64,9 +72,10 @@ export async function quiz(args: QuizArguments, context: Context): Promise<ExitC
   const contents = [
     ['sheets.html', 'all sheets, to print double-sided from a browser; sheets/ has one file per student'],
     ['key.html', 'the answers, for the examiner; runs/ has the run behind each of them'],
-    ['marks.csv', 'enter each mark here, or "missing" or "excused"'],
+    ['marks.csv', 'the marks: enter them here, or at the desk'],
   ] as const;
   terminal.out(`\nIn ${shownFrom(cwd, folder)}:\n${listing(terminal, contents)}\n`);
+  sayHowToMark(opened, cwd, terminal);
   sayHowMarksCount(opened, course.root, terminal);
   mentionEdited(folder, context);
   return exit.ok;

@@ -24,6 +24,7 @@ const benchmarks: { readonly [name: string]: (options: BenchOptions) => Promise<
   'nemesis-wrong': async () => (await import('./nemesis.ts')).wrongPrograms,
   class: async () => (await import('./classes.ts')).wholeClass,
   quiz: async () => (await import('./classes.ts')).quiz,
+  desk: async () => (await import('./desk.ts')).desk,
   cost: async ({ against }) => (await import('./cost.ts')).cost('whole', against),
   'cost-failing': async ({ against }) => (await import('./cost.ts')).cost('failing', against),
   'cost-short': async ({ against }) => (await import('./cost.ts')).cost('short', against),

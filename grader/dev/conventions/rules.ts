@@ -60,6 +60,7 @@ export const mayImport: { readonly [group: string]: { readonly [module: string]:
     report: ['page', 'stage'],
     playground: ['page', 'stage', 'report'],
     exam: ['page', 'stage', 'playground'],
+    desk: ['page', 'stage', 'report', 'playground', 'exam'],
     lab: ['page', 'stage', 'report', 'playground'],
     editor: ['page', 'stage', 'report', 'playground', 'lab'],
   },
@@ -74,6 +75,7 @@ export const mayImport: { readonly [group: string]: { readonly [module: string]:
     check: ['site'],
     handout: ['course'],
     class: ['course', 'check', 'handout'],
+    desk: ['course', 'class'],
     site: ['course', 'handout'],
   },
 };

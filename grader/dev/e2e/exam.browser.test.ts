@@ -15,6 +15,7 @@ import { readProgram } from '../../grading/loader/read-program.ts';
 import { loadFlaws, type ProvenFlaw } from '../../teacher/check/flaws.ts';
 import { flawsAt } from '../../teacher/class/exam/deal.ts';
 import { courseWith, graded, uploads, write } from '../../teacher/class/gradebook/fake-class.fixture.ts';
+import { movesIn, readAssessment } from '../../teacher/class/marking/assessment.ts';
 import { readRecords } from '../../teacher/class/records/store.ts';
 import type { ExamData } from '../../web/exam/page-data.ts';
 import { renaming } from '../../web/exam/renaming.ts';
@@ -117,11 +118,11 @@ test('an exam is set, sat offline, marked and counted', async () => {
   await handIn();
 
   expect(await run('quiz 04 --exam hand-ins')).toMatch(/^0 .*2 of 2 students.*1 of their 4 flaws.*complete: 2 rows/);
-  await page.goto(urlOf('marking.html'));
-  expect(await page.locator('main').innerText()).toMatch(/It <b>forgets<\/b>\.\s+Model answer.*Run 1 wins/s);
-  const replayed = await page.locator('ol > li').allTextContents();
-  const { history } = renaming(flaw.nodes, ada.numbers)(flaw.game.position(flaw.answer));
-  expect(replayed).toEqual(history.map(({ cause }) => expect.stringContaining(cause)));
+  // Her hand-in has the win, and also the attempt that she made afterwards.
+  const assessment = readAssessment(folder, root);
+  const [run1, cause1] = assessment.questions.flatMap((it) => it.answers).filter(({ student }) => student.id === 'ada');
+  expect(cause1?.texts).toEqual(['It <b>forgets</b>.']);
+  expect(run1 && movesIn(assessment, run1)).toMatchObject({ runs: [{ moves, isWon: true }], attempts: [moves, lost] });
   expect(errors).toEqual([]);
   write(folder, { 'marks.csv': read('marks.csv').replace('ada,Ada,3,,', 'ada,Ada,3,1,') });
   expect(await run('gradebook')).toMatch(/^0 .*Ada 40 40 .*See results.exam-04.marks\.csv/);

@@ -43,8 +43,13 @@ test('a course folder accepts every plan, and assigns only its labs', async () =
     expect(course?.assignments.map(({ name }) => name)).toEqual(text.match(/(?<=- lab: )\d+/g));
 });
 
-describe('"Running a term"', () => {
-  const guide = 'grader/docs/gradebook.md';
+test('the course file in "Running a term" is valid', async () => {
+  for await (const { course } of installed(examplesIn('grader/docs/gradebook.md', 'yaml')))
+    expect(course).toMatchObject({ assignments: [{ name: '00' }, { name: '01' }, { name: '05' }] });
+});
+
+describe("the gradebook's reference", () => {
+  const guide = 'grader/docs/gradebook-reference.md';
 
   test('its passages of YAML make up a course file', async () => {
     for await (const { course } of installed([`results: ../results\n${examplesIn(guide, 'yaml').join('')}`]))
@@ -72,7 +77,7 @@ describe('"Running a term"', () => {
       '01': due,
       '05': due,
     }).map(({ kind }) => kind);
-    expect(kinds).toEqual(['override', 'extension', 'submitted', 'comment', 'excuse', 'upload']);
+    expect(kinds).toEqual(['override', 'extension', 'submitted', 'points', 'comment', 'excuse', 'upload']);
   });
 });
 

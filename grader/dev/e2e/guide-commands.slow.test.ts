@@ -320,6 +320,8 @@ describe('a teacher', () => {
     remove('../results/01/lockstep-records.json');
     await run('npx lockstep gradebook --recover ../results/01');
     await run('npx lockstep gradebook', /^0 .*09B/);
+    await run('npx lockstep appeal bob 01', /^0 .*is the same as/);
+    await startAndStop('npx lockstep desk', ADDRESS);
     await run('npx lockstep grade 01 --path ../lab1-late/bob --official', /^1 Lab 01/);
     await run('npx lockstep grade 00 --variant no-retry --test lost-answer --seed 1', /^1 .*every-question-answered/);
     const redis = await startRedis();
@@ -339,7 +341,7 @@ describe('a teacher', () => {
     const handIn = { exam: 'exam 05', student: exam?.id, code: exam?.code, answers: [answer, answer] };
     writeFile(at('../hand-ins/exam.json'), JSON.stringify(handIn));
     await run('npx lockstep quiz 05 --exam ../hand-ins');
-    expect(read('../results/exam-05/marking.html')).toContain(answer.cause);
+    expect(await run(`npx lockstep appeal ${exam?.id} exam-05`)).toContain(answer.cause);
   });
 
   test('hands out', async () => {

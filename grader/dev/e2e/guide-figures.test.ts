@@ -59,7 +59,7 @@ const figures: Record<string, Record<string, number>> = {
     'over # kB': constant('teacher/class/exam/read-files', 'SIZE_MAX') / 1000,
     'to # different runs': constant('teacher/class/exam/mark-answers', 'RUNS_MAX'),
   },
-  'grader/docs/gradebook.md': {
+  'grader/docs/gradebook-reference.md': {
     'about # for all': sum(labs.map(({ hours }) => hours)),
     'than # days from': constant('teacher/course/time', 'GAP_MAX'),
     'to # are tested': constant('teacher/class/grading/grade-class', 'VERSIONS_MAX'),

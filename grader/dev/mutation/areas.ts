@@ -49,12 +49,20 @@ export const areas: Readonly<Record<string, Readonly<Record<string, Batch>>>> = 
       ],
     },
     term: {
-      files: ['teacher/class/gradebook/term.ts', 'teacher/class/results/exports.ts'],
+      files: [
+        'teacher/class/gradebook/term.ts',
+        'teacher/class/gradebook/term-table.ts',
+        'teacher/class/results/exports.ts',
+      ],
       tests: ['teacher/class/results/exports.test.ts', 'teacher/class/gradebook/term-of.test.ts'],
     },
     exam: {
       files: ['teacher/class/exam/mark-answers.ts', 'teacher/class/exam/marks-table.ts'],
       tests: ['teacher/class/exam/mark-answers.test.ts', 'teacher/class/exam/marks-table.test.ts'],
+    },
+    marking: {
+      files: ['teacher/class/marking/edit-marks.ts', 'teacher/class/marking/marks-sheet.ts'],
+      tests: ['teacher/desk/marking.test.ts'],
     },
   },
   owners: {
@@ -134,6 +142,14 @@ export const areas: Readonly<Record<string, Readonly<Record<string, Batch>>>> = 
         'teacher/class/records/recovery.test.ts',
         'teacher/class/results/own-files.test.ts',
       ],
+    },
+    locks: {
+      files: ['teacher/class/records/lock.ts'],
+      tests: ['teacher/class/records/lock.test.ts'],
+    },
+    desk: {
+      files: ['teacher/class/gradebook/edit-adjustments.ts'],
+      tests: ['teacher/desk/desk.test.ts'],
     },
     writes: {
       files: ['grading/loader/save.ts', 'student/update/write-steps.mjs'],

@@ -64,7 +64,8 @@ export function isWithin(outer: string, inner: string): boolean {
   return way.split(sep)[0] !== '..' && !isAbsolute(way);
 }
 
-function realPathOf(path: string): string {
+/** Resolves the links in a path, which need not exist. */
+export function realPathOf(path: string): string {
   if (existsSync(path)) return realpathSync.native(path);
   return dirname(path) === path ? path : join(realPathOf(dirname(path)), basename(path));
 }

@@ -26,6 +26,7 @@ import { writeFeedback } from './results/feedback.ts';
 import { type Changed, withPoints, writeResults } from './results/folder.ts';
 import { EARLIER, EDITED } from './results/own-files.ts';
 import { type Policy, type Result, withGroupsChecked } from './results/result.ts';
+import { keepReview } from './results/review.ts';
 import { type Account, accountsOf } from './results/uploads.ts';
 import { withheldUntil } from './results/withheld.ts';
 import type { Similarity } from './similarity/compare.ts';
@@ -95,12 +96,16 @@ export async function runClass(request: RunRequest): Promise<GradedClass | undef
   const records = readRecords(out);
   const exported = exportOf(records?.exports, { ...request, results, byHand, decisions });
   const { grading, ...changed } = withPoints(records?.grading, results, request.remembered);
-  const work = savedOf({ lab: lab.id, parts: assignment.parts, hasTermIds }, works);
+  const { cpuLimit, fullFeedback } = request;
+  const options = { ...request.comparisonOptions, cpuLimit, fullFeedback };
+  const about = { lab: lab.id, parts: assignment.parts, hasTermIds, platform: request.sheet?.platform, options };
 
-  // No file may show a grade that has not been recorded.
-  const history = await writing(() =>
-    recordGrades(recordPlaceIn(out), grades, { grading, work, exports: exported.history }),
-  );
+  // No file may show a grade that has not been recorded, and no grade is recorded without its evidence.
+  const history = await writing(() => {
+    const { students, ...kept } = keepReview(request, results, similarity);
+    const work = savedOf({ ...about, ...kept }, works, students);
+    return recordGrades(recordPlaceIn(out), grades, { grading, work, exports: exported.history });
+  });
   if (history !== undefined) {
     await writing(() => noteRevision(request));
     // After a failed write, the cache may still have the report of an earlier program.

@@ -12,8 +12,11 @@ export type Cell = string | number | undefined;
  * A spreadsheet would evaluate a name that starts with = + - or @, so such a name is prefixed with '. Without `bom`,
  * Excel garbles names.
  */
-export const csvOf = (rows: readonly (readonly Cell[])[], bom = false): string =>
-  stringify([...rows], { escape_formulas: true, record_delimiter: 'windows', bom });
+export const csvOf = (rows: readonly (readonly Cell[])[], bom = false, delimiter = ','): string =>
+  stringify([...rows], { escape_formulas: true, record_delimiter: 'windows', bom, delimiter });
+
+/** The cells of one line that `csvOf` wrote. */
+export const cellsOf = (line: string): string[] => (parse(line)[0] ?? []).map(normalText);
 
 export interface Row {
   /** Where the row ends in the file, from 1. */
@@ -28,7 +31,13 @@ export interface Table {
   readonly head: readonly string[];
   /** Without empty rows. */
   readonly rows: readonly Row[];
+  /** Default: a comma. */
+  readonly delimiter?: string;
 }
+
+/** For a file that a person edits too. It keeps the delimiter, which is the one that their spreadsheet expects. */
+export const tableText = ({ head, rows, delimiter }: Table): string =>
+  csvOf([head, ...rows.map(({ cells }) => cells)], true, delimiter);
 
 /** Reads UTF-8 or UTF-16, with commas, semicolons or tabs. Throws a UsageError. */
 export function readTable(path: string, shown: string): Table {
@@ -59,7 +68,7 @@ export function readTable(path: string, shown: string): Table {
   const [first, ...rest] = rows.filter(({ cells }) => cells.some((it) => it !== ''));
   const head = first?.cells ?? [];
   const padded = ({ line, cells }: Row) => ({ line, cells: [...cells, ...head.slice(cells.length).map(() => '')] });
-  return { shown, head, rows: rest.map(padded) };
+  return { shown, head, rows: rest.map(padded), delimiter };
 }
 
 /**

@@ -1,5 +1,6 @@
 /** Reads and checks everything that `class` needs before it grades. */
 
+import { relative, resolve } from 'node:path';
 import { UsageError } from '../../grading/course/errors.ts';
 import type { Manifest } from '../../grading/course/manifest.ts';
 import { withParts } from '../../grading/loader/student-copy.ts';
@@ -10,6 +11,7 @@ import { freeDaysIn } from './gradebook/people.ts';
 import { refuseLostExtensions } from './gradebook/released.ts';
 import { refuseLostRevisions } from './gradebook/revisions.ts';
 import { assertSparesInputs, type OpenUploads, openUploads, type UploadOptions, type Where } from './open-uploads.ts';
+import type { RunOptions } from './records/records.ts';
 import { outputs } from './results/folder.ts';
 import { type Comparison, type ComparisonOptions, openComparison } from './similarity/compare-class.ts';
 
@@ -24,6 +26,7 @@ export interface OpenClass extends OpenUploads {
   /** By student id. */
   readonly freeDays: ReadonlyMap<string, FreeDays | undefined>;
   readonly comparison: Comparison;
+  readonly comparisonOptions: Pick<RunOptions, 'earlier' | 'released'>;
 }
 
 /** Writes nothing. Throws a UsageError. */
@@ -47,6 +50,10 @@ export async function openClass(lab: Manifest, options: ClassOptions, where: Whe
     hasTermIds,
     freeDays: freeDaysIn({ assignment, hasTermIds, students }, course, where.cwd),
     comparison: await openComparison(lab, options, { ...where, course, due: terms.due }),
+    comparisonOptions: {
+      earlier: options.earlier?.map((it) => relative(opened.out, resolve(where.cwd, it))),
+      released: options.released,
+    },
   };
 }
 

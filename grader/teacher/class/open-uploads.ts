@@ -69,15 +69,12 @@ export async function openUploads(
   lab: Manifest,
   options: UploadOptions,
   { root, cwd }: Where,
-  recall: (out: string, assignment: Assignment) => Remembered = rememberedIn,
+  recall: (out: string) => Remembered = rememberedIn,
 ): Promise<OpenUploads> {
   const shown = (path: string) => shownFrom(cwd, path);
-  const course = loadCourseFile(root);
-  const assignment = assignmentOf(lab, course, options.part);
+  const { course, assignment, out } = destinationOf(lab, options, { root, cwd });
   const source = resolve(cwd, options.submissions);
-  const results = course?.results ?? join(dirname(source), `${basename(source).replace(ARCHIVE, '')}-results`);
-  const out = resolve(cwd, options.out ?? folderFor(assignment, results));
-  const before = recall(out, assignment);
+  const before = recall(out);
   const sources = sourcesOf(options, before, out, cwd);
   const due = assignment.due === undefined ? (options.due ?? before.due) : undefined;
   const terms = termsOf(assignment, course, due);
@@ -145,6 +142,21 @@ export async function openUploads(
     inputs: [...sources.map(({ path }) => path), file, ...others],
   };
 }
+
+export type Destination = Pick<OpenUploads, 'course' | 'assignment' | 'out'>;
+
+/** Where the results for these uploads go. It does not read them. Throws a UsageError. */
+export function destinationOf(lab: Manifest, options: UploadOptions, { root, cwd }: Where): Destination {
+  const course = loadCourseFile(root);
+  const assignment = assignmentOf(lab, course, options.part);
+  const source = resolve(cwd, options.submissions);
+  const results = course?.results ?? join(dirname(source), `${basename(source).replace(ARCHIVE, '')}-results`);
+  return { course, assignment, out: resolve(cwd, options.out ?? folderFor(assignment, results)) };
+}
+
+/** What to lock in order to change a lab's results. The labs of a course share adjustments and free late days. */
+export const foldersToLock = ({ course, out }: Pick<Destination, 'course' | 'out'>): string[] =>
+  course === undefined ? [out] : [course.results, out];
 
 /** A part that was graded before its lab was split keeps its folder. */
 function folderFor(assignment: Assignment, results: string): string {

@@ -10,6 +10,7 @@ import { positionsFrom } from '../playground/challenge/positions.browser.ts';
 import { countOfMoves } from '../playground/challenge/progress.ts';
 import { deliveryRules, withCode } from '../playground/challenge/texts.browser.ts';
 import { ChallengeView } from '../playground/challenge/view.browser.ts';
+import { stepsBetween } from './attempts.ts';
 import type { Answer, ExamChallenge, ExamData, HandIn } from './page-data.ts';
 import { renaming } from './renaming.ts';
 import { SavedWork } from './saved-work.browser.ts';
@@ -43,6 +44,7 @@ function startChallenge(challenge: ExamChallenge, nth: number): ChallengeView {
     positionAfter: async (moves) => rename(await positionAfter(rename(moves))),
     moves: work.readMoves(`moves ${nth}`),
     onChange({ moves, violation }) {
+      work.addToHistory(`history ${nth}`, stepsBetween(work.readMoves(`moves ${nth}`), moves));
       work.writeMoves(`moves ${nth}`, moves);
       if (violation !== undefined) work.writeMoves(`win ${nth}`, moves);
       show();
@@ -78,7 +80,11 @@ function causeField(nth: number, { moves, fewestMoves }: Position) {
 }
 
 function answers(): Answer[] {
-  return data.challenges.map((_, nth) => ({ moves: work.readMoves(`win ${nth}`), cause: work.read(`cause ${nth}`) }));
+  return data.challenges.map((_, nth) => ({
+    moves: work.readMoves(`win ${nth}`),
+    cause: work.read(`cause ${nth}`),
+    history: work.readHistory(`history ${nth}`),
+  }));
 }
 
 function handInText(): string {

@@ -1,5 +1,6 @@
 /** What goes into a student's exam file, and what comes back. */
 import type { NodeId } from '#contract';
+import type { History } from './attempts.ts';
 import type { NodeNumbers } from './renaming.ts';
 
 /** For each flaw. */
@@ -40,4 +41,6 @@ export interface Answer {
   /** A winning run, with the student's own node names. Empty if they have not won. */
   readonly moves: readonly string[];
   readonly cause: string;
+  /** Every move that they made, whether or not it led to a win. A page from version 1.0 does not hand it in. */
+  readonly history?: History;
 }

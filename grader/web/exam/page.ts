@@ -12,7 +12,8 @@ export async function examPage(title: string, student: string, data: ExamData): 
 <p>Each of the two programs below has one flaw. For each program:</p>
 <ol>
 <li><b>Break its guarantee (${MARKS.run} marks).</b> You choose what happens next, one move at a time. Any run that
-breaks the guarantee earns all ${MARKS.run} marks, even if it is not the shortest. Undoing moves costs nothing.</li>
+breaks the guarantee earns all ${MARKS.run} marks, even if it is not the shortest. Undoing moves costs nothing.
+Your hand-in has every move that you make, so a run that comes close can earn some of the marks.</li>
 <li><b>Explain the cause in two sentences (${MARKS.cause} marks).</b> You can earn these marks without a run, but
 not by repeating the flaw or the guarantee.</li>
 </ol>

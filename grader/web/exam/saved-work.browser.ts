@@ -1,4 +1,5 @@
 /** Keeps a student's work in the browser, or in memory if the browser refuses. */
+import type { History } from './attempts.ts';
 
 /** Each field has its own key, so that a move in a second tab cannot overwrite a win or a sentence. */
 export class SavedWork {
@@ -38,6 +39,14 @@ export class SavedWork {
 
   writeMoves(field: string, moves: readonly string[]): void {
     this.write(field, moves.join('\n'));
+  }
+
+  readHistory(field: string): History {
+    return JSON.parse(this.read(field) || '[]');
+  }
+
+  addToHistory(field: string, steps: History): void {
+    if (steps.length > 0) this.write(field, JSON.stringify([...this.readHistory(field), ...steps]));
   }
 
   private storageKey(field: string): string {

@@ -1,6 +1,6 @@
 /**
- * What the lecture site's server and that of a lab's page have in common. They serve answers and students' code, which
- * must not reach another machine, another user of this machine, or another web site in the same browser.
+ * What the servers of the lecture site, a lab's page and the desk have in common. They serve answers, grades and code,
+ * which must not reach another machine, another user of this machine, or another web site in the same browser.
  */
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';

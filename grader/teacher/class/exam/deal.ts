@@ -33,6 +33,9 @@ export function versionsOf<T extends { readonly fewestMoves: number }>(
 /** From 0. The versions take turns along the seats, so neighbours never share one. */
 export const versionAt = (seat: number, { versions }: ExamRecord): number => (seat - 1) % versions.length;
 
+/** For the name of a file or a folder. */
+export const hyphenated = (name: string): string => name.replace(/[ _]/g, '-');
+
 /** `version` counts from 0. */
 export const versionName = (version: number): string => String.fromCharCode('A'.charCodeAt(0) + version);
 

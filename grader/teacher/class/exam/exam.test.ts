@@ -14,8 +14,13 @@ import { csvOf, readTable } from '../csv.ts';
 import { courseWith, termIn, worksheet, write } from '../gradebook/fake-class.fixture.ts';
 import { gradeCell } from '../gradebook/grade.ts';
 import { readMarks } from '../gradebook/marks.ts';
+import { readAssessment } from '../marking/assessment.ts';
+import { readEvidence } from '../records/evidence.ts';
 import type { StudentExam } from '../records/records.ts';
 import { writeRecords } from '../records/store.ts';
+import { replaceFiles } from '../results/own-files.ts';
+import { flawsWith } from './flaws.fixture.ts';
+import type { ExamAnswers } from './kept-answers.ts';
 import { markExam } from './mark-exam.ts';
 import { type ExamOptions, openExam } from './open-exam.ts';
 import { setExam } from './set-exam.ts';
@@ -27,21 +32,6 @@ vi.mock(import('../../check/flaws.ts'), () => ({
   examWorkerCode: async () => '',
 }));
 vi.mock(import('../../../web/page/bundle.ts'), () => ({ bundle: async () => '' }));
-
-function flawsWith(timer: string, parts = 'AAAA'): ProvenFlaw[] {
-  return [...parts].map((part, place) => {
-    const variant = `${part}-${place}`;
-    const answer = [`fire s1 ${timer}`, `deliver s1 s2 ${variant}`];
-    const position = (moves: string[]) => {
-      const wrong = answer.findIndex((move, nth) => move !== moves[nth]);
-      return wrong < 0 ? { moves: answer, violation: 'Broken.', log: [] } : { moves: moves.slice(0, wrong), log: [] };
-    };
-    const texts = { variant, part, flaw: 'A flaw.', situation: '', guarantee: 'A guarantee.', cause: 'The cause.' };
-    const game = { position: (moves: string[]) => ({ ...position(moves), limits: '', history: [] }) };
-    const flaw = { ...texts, answer, nodes: ['s1', 's2'], graph: { fewestMoves: 2, timer }, game };
-    return flaw as unknown as ProvenFlaw; // nothing else is used
-  });
-}
 
 beforeEach(() => {
   flaws = flawsWith('election');
@@ -75,6 +65,7 @@ async function newExam(roster = ROSTER) {
         remarks: exams.flatMap(({ remarks }) => remarks).join(' '),
       };
     },
+    answers: () => readAssessment(join(root, 'exam'), root).questions.flatMap((it) => it.answers),
     /** The cells for run 1, cause 1, run 2 and cause 2. */
     rowOf(id: string) {
       const row = readTable(file, '').rows.find(({ cells }) => cells[0] === id);
@@ -139,7 +130,7 @@ test("no other file costs a student a mark, and only a student's own moves earn 
   await fc.assert(property, { numRuns: 40 });
 });
 
-test('every irregular file is named, and what students write is never markup', async () => {
+test('every irregular file is named', async () => {
   const { mark, read, rowOf, ada, bob, cy } = await newExam();
   const { rejected, remarks } = await mark('in', {
     ada,
@@ -147,7 +138,7 @@ test('every irregular file is named, and what students write is never markup', a
     bob: { ...bob, answers: [ada.answers[0], { moves: ['<i>'], cause: '<i>' }] },
     cut: JSON.stringify(cy).slice(0, -9),
     edited: { ...ada, student: 'cy' },
-    huge: JSON.stringify(cy).padEnd(300_000),
+    huge: JSON.stringify(cy).padEnd(3_000_000),
     round: { ...cy, exam: 'exam 05 round 2' },
     unknown: { ...ada, student: '<i>', code: '0' },
   });
@@ -160,10 +151,10 @@ test('every irregular file is named, and what students write is never markup', a
     `in/unknown: It has the id "<i>", but its code matches no exam that was set here. ${traced}`,
   ]);
   expect(remarks).toContain('2 files have the same answers: in/ada, in/again.');
-  expect(remarks).toContain(`A run for flaw 1 does not win. Move 1 is not possible. ${traced}`);
+  expect(remarks).toContain('A run for flaw 1 does not win. Move 1 is not possible.');
   expect(['ada', 'bob', 'cy'].map(rowOf)).toEqual(['3,,3,', ',,,', ',,,']);
-  expect(read('marks.csv')).toMatch(/^bob,.*,10,,[AB],.*from the exam of Ada/m);
-  expect(read('marking.html')).not.toContain('<i>');
+  for (const id of ['ada', 'bob'])
+    expect(read('marks.csv')).toMatch(new RegExp(`^${id},.*in/bob, from Bob.* node numbers of Ada`, 'm'));
 });
 
 const metadata = [1, 2].map((nth) => `submission_${nth}:\n  :submitters:\n  - :email: s${nth}@example.invalid\n`);
@@ -264,7 +255,7 @@ test('marks stay with their students when a spreadsheet sorts the rows and rewri
   expect(grades()).toEqual([95, 65, 'pending']);
   expect((await mark('late', { cy: emptied(cy) })).remarks).toBe('');
   expect(grades()).toEqual([95, 65, 0]);
-  expect(read('marking.html').match(/(?<=<h2>)\w+/g)).toEqual(['Cy', 'Bob', 'Ada']);
+  expect(read('marks.csv').match(/Ada|Bob|Cy/g)).toEqual(['Cy', 'Bob', 'Ada']);
 
   enter('vague', { id: 'a new id' });
   const edited = read('marks.csv');
@@ -354,12 +345,12 @@ test('a byte order mark does no harm, and a file that lacks an answer earns no z
 });
 
 test('the examiner sees the causes from all files, whose order does not matter', async () => {
-  const { mark, read, enter, grades, ada } = await newExam();
+  const { mark, answers, enter, grades, ada } = await newExam();
   const withCause = (cause: string) => ({ ...ada, answers: [{ ...blank, cause }, blank] });
   const draft = withCause('A draft.');
   const final = withCause('Final.');
   await mark('in', { a: draft, b: final });
-  expect(read('marking.html')).toMatch(/A draft\..*Final\./s);
+  expect(answers().flatMap(({ texts }) => texts)).toEqual(['A draft.', 'Final.']);
   enter('ada', { 'cause 1': '2' });
   await mark('in', { a: final, b: draft });
   expect(grades()[0]).toBe(20);
@@ -409,18 +400,23 @@ test("a roster without lasting ids is refused, and so are hand-ins that include 
   expect(contentsOf(join(root, 'exam'))).toEqual(before);
 });
 
-test('every key and marking page that is replaced is kept, as evidence for appeals', async () => {
+test('every key and every set of answers that is replaced is kept, as evidence for appeals', async () => {
   const { root, open, mark, read, ada, bob, cy } = await newExam();
-  const replaced = [read('key.html')];
+  const replaced = [read('key.html'), 'The marking page of version 1.0.'];
+  replaceFiles(join(root, 'exam'), new Map([['marking.html', replaced[1] ?? '']]));
   await mark('in', { ada });
-  replaced.push(read('marking.html'));
+  await mark('in');
   await mark('late', { bob });
-  replaced.push(read('marking.html'));
   await mark('other', { cy }, { replace: true });
   flaws = flaws.map((it) => ({ ...it, cause: 'Another cause.' }));
   await setExam(open(), 'the key');
   const kept = Object.keys(contentsOf(join(root, 'exam/earlier'))).map((name) => read(`earlier/${name}`));
   expect(kept.sort()).toEqual(replaced.sort());
+  const handedIn = open().record?.answers?.map((hash) => {
+    const exams = readEvidence<ExamAnswers>(join(root, 'exam'), hash)?.exams ?? [];
+    return exams.flatMap(({ exam, files }) => (files.length > 0 ? exam.id : [])).sort();
+  });
+  expect(handedIn).toEqual([['ada'], ['ada', 'bob'], ['cy']]);
 });
 
 test('setting or marking it again passes the remembered options on to the next run', async () => {

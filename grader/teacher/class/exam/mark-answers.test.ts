@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { AcceptedFile, RejectedFile } from './hand-ins.ts';
-import { LISTED_MOVES_MAX, markAnswers } from './mark-answers.ts';
+import { markAnswers } from './mark-answers.ts';
 import type { Material } from './open-exam.ts';
 import { ada, bob, record } from './record.fixture.ts';
 
@@ -46,7 +46,7 @@ test.each<[string, Parameters<typeof mark>, string, RegExp]>([
     '? 0 0 0',
     /^A run for flaw 1 does not win. Move 2 is not possible.$/,
   ],
-  ["a neighbour's run", [file(['crash s11', 'crash s21'])], '? 0 0 0', /from the exam of ada.$/],
+  ["a neighbour's run", [file(['crash s11', 'crash s21'])], '? 0 0 0', /node numbers of ada.$/],
   [
     'a win and a loss',
     [win, file(['wait'], '', 'b.json')],
@@ -65,13 +65,13 @@ test.each<[string, Parameters<typeof mark>, string, RegExp]>([
 test("the examiner sees the student's node names", () => {
   expect(mark(win)).toMatchObject({
     version: 1,
-    flaws: [{ flaw: { flaw: 's12 forgets.' }, runs: [{ outcome: 's12 has lost it.', summaries: ['crash s12'] }] }, {}],
+    flaws: [{ flaw: { flaw: 's12 forgets.' }, runs: [{ outcome: 's12 has lost it.' }] }, {}],
   });
 });
 
 test('a flaw that the lab no longer has is left to the examiner', () => {
   const { flaws, remarks } = markAnswers(bob, [win], record, { ...material, hash: 'new', flaws: new Map() });
-  expect(flaws[0]).toMatchObject({ runMark: undefined, runs: [{ summaries: [], log: [] }] });
+  expect(flaws[0]).toMatchObject({ runMark: undefined, runs: [{ isWon: false }] });
   expect(remarks.join()).toMatch(/no longer has this flaw.*has changed since/);
 });
 
@@ -82,9 +82,11 @@ test('the hash changes only with a new run, a new cause or a rejected file', () 
   expect(new Set(different.map((files) => mark(...files).hash)).size).toBe(different.length);
 });
 
-test('the number of runs and of listed moves is bounded', () => {
-  const files = Array.from({ length: 11 }, (_, nth) => file(Array(LISTED_MOVES_MAX + nth).fill('wait')));
-  expect(mark(...files).flaws[0]?.runs.map(({ summaries }) => summaries.length)).toEqual(
-    Array(10).fill(LISTED_MOVES_MAX),
-  );
+test('only ten runs are replayed, but all are kept', () => {
+  const files = Array.from({ length: 11 }, (_, nth) => file(Array(nth + 1).fill('wait')));
+  const outcomes = mark(...files).flaws[0]?.runs.map(({ outcome }) => outcome);
+  expect(outcomes).toEqual([
+    ...Array(10).fill(expect.stringContaining('still holds')),
+    expect.stringContaining('assumed'),
+  ]);
 });

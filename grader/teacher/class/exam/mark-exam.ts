@@ -1,6 +1,6 @@
 /**
- * Marks the runs in all batches of hand-ins, and writes the page and the table for marking the sentences. Whose exam is
- * what comes from the folder's record, so marking needs neither the course key nor the roster.
+ * Marks the runs in all batches of hand-ins, keeps the answers for the desk, and writes the table of marks. Whose exam
+ * is what comes from the folder's record, so marking needs neither the course key nor the roster.
  */
 import { existsSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
@@ -8,16 +8,18 @@ import { harmless } from '../../../engine/trace/text.ts';
 import { UsageError } from '../../../grading/course/errors.ts';
 import { shownFrom } from '../../../student/hand-in/files.ts';
 import { csvOf, readTable } from '../csv.ts';
+import { MARKS_FILE } from '../gradebook/marks.ts';
 import { assertSparesInputs } from '../open-uploads.ts';
 import { writeDurably } from '../records/durable.ts';
 import type { ExamBatch, ExamRecord } from '../records/records.ts';
 import { writeRecords } from '../records/store.ts';
 import { replaceFiles } from '../results/own-files.ts';
 import { type AcceptedFile, checkFile, type RejectedFile } from './hand-ins.ts';
+import { withIdenticalCauses } from './identical.ts';
+import { keepAnswers } from './kept-answers.ts';
 import { type MarkedExam, markAnswers } from './mark-answers.ts';
 import { fillMarks, type MarksTable } from './marks-table.ts';
 import { loadMaterial, type OpenExam, rosterAt } from './open-exam.ts';
-import { markingPage } from './pages.ts';
 import { readFiles } from './read-files.ts';
 
 export interface Marking extends Pick<MarksTable, 'exams' | 'pending'> {
@@ -52,21 +54,22 @@ export async function markExam(opened: OpenExam, handIns: string): Promise<Marki
 
   const rejected = files.filter((it) => it.kind === 'rejected');
   const material = await loadMaterial(opened.lab);
-  const all = record.exams.map((exam) => markAnswers(exam, files, record, material));
-  const marksFile = join(folder, 'marks.csv');
+  const all = withIdenticalCauses(record.exams.map((exam) => markAnswers(exam, files, record, material)));
+  const marksFile = join(folder, MARKS_FILE);
   const existing = existsSync(marksFile) ? readTable(marksFile, shownFrom(cwd, marksFile)) : undefined;
   const { rows, marked, exams, pending } = fillMarks(existing, all.sort(byVersionAndName), record.marked);
-  const page = await markingPage(opened.title, exams, rejected);
-  // The table comes after the batches and the page, so that no mark is ever without its evidence.
-  writeRecords(folder, { exam: { ...record, batches } });
-  replaceFiles(folder, new Map([['marking.html', page]]), { keeps: () => true });
+  const found = keepAnswers(folder, all, files);
+  const answers = record.answers?.at(-1) === found ? record.answers : [...(record.answers ?? []), found];
+  // The table comes after the batches and the answers, so that no mark is ever without its evidence.
+  writeRecords(folder, { exam: { ...record, batches, answers } });
+  const isOldPage = (path: string) => path === 'marking.html'; // version 1.0 wrote it, and it would now be out of date
+  replaceFiles(folder, new Map(), { removes: isOldPage, keeps: isOldPage });
   // If it stops between these two, the next run takes the new marks for the examiner's, and asks for a check.
-  writeDurably(marksFile, csvOf(rows, true));
-  writeRecords(folder, { exam: { ...record, batches, marked } });
+  writeDurably(marksFile, csvOf(rows, true, existing?.delimiter));
+  writeRecords(folder, { exam: { ...record, batches, answers, marked } });
   return { exams, pending, rejected, sources };
 }
 
-/** The examiner then reads all the answers to one question in a row. */
 const byVersionAndName = (a: MarkedExam, b: MarkedExam): number =>
   a.version - b.version || (a.exam.file.toLowerCase() < b.exam.file.toLowerCase() ? -1 : 1);
 

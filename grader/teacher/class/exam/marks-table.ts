@@ -4,7 +4,8 @@ import { UsageError } from '../../../grading/course/errors.ts';
 import { MARKS } from '../../../web/exam/page-data.ts';
 import { columnOf, numberIn, readRows, type Table } from '../csv.ts';
 import { questionTitle, rowFinderOf, TO_CHECK } from '../gradebook/marks.ts';
-import type { MarkedRow, StudentExam } from '../records/records.ts';
+import type { MarkedRow } from '../records/records.ts';
+import type { Member } from '../roster/roster.ts';
 import { FLAWS_PER_VERSION, versionName } from './deal.ts';
 import type { MarkedExam } from './mark-answers.ts';
 
@@ -13,8 +14,8 @@ const QUESTIONS = Array.from({ length: FLAWS_PER_VERSION }, (_, nth) => [
   questionTitle(`cause ${nth + 1}`, MARKS.cause),
 ]).flat();
 const REMARKS = 'automatic remarks';
-/** In characters. The page for marking has them in full. */
-const REMARKS_LENGTH_MAX = 500;
+/** In characters: a spreadsheet's cell holds 32,767. The desk has them in full. */
+const REMARKS_LENGTH_MAX = 30_000;
 const HEAD = ['id', 'name', ...QUESTIONS, 'mark', 'out of', TO_CHECK, 'version', REMARKS];
 const OUT_OF = FLAWS_PER_VERSION * (MARKS.run + MARKS.cause);
 
@@ -46,7 +47,10 @@ export function fillMarks(
         'file away to get a new one.',
     );
   const rows = table.rows.map(({ cells }) => [...cells]);
-  const owners = rowOwners(table, all);
+  const owners = rowOwners(
+    table,
+    all.map(({ exam }) => exam),
+  );
   const rowIndexOf = ({ exam }: MarkedExam) => owners.indexOf(exam);
   const exams: MarkedExam[] = [];
   const pending: MarkedExam[] = [];
@@ -85,11 +89,11 @@ export function fillMarks(
 }
 
 /** Whose each row is. The examiner may also have added rows for students who have no exam. Throws a UsageError. */
-function rowOwners(table: Table, all: readonly MarkedExam[]): (StudentExam | undefined)[] {
-  const find = rowFinderOf(all.map(({ exam }) => exam));
+export function rowOwners<T extends Member>(table: Table, students: readonly T[]): (T | undefined)[] {
+  const find = rowFinderOf(students);
   const foundBy = (title: string, cells: readonly string[]) => find(cells[columnOf(table, title)] ?? '');
   const foundById = new Set(table.rows.flatMap(({ cells }) => foundBy('id', cells)));
-  const places = new Map<StudentExam, string>();
+  const places = new Map<T, string>();
   return readRows(table, (cells, place) => {
     const byId = foundBy('id', cells);
     // The examiner has to edit an id that has changed since the exam, or the gradebook would not find it.
@@ -130,7 +134,7 @@ function remarksOn(row: Row, marked: MarkedExam): string[] {
       ? `marks.csv has ${row.get(title)} for "${title}", where Lockstep would give ${cells[nth]}.`
       : [],
   );
-  if (row.get(TO_CHECK) !== '') remarks.push(`${row.get(TO_CHECK)} Check it in marks.csv, and clear "${TO_CHECK}".`);
+  if (row.get(TO_CHECK) !== '') remarks.push(`${row.get(TO_CHECK)} Check it, and clear "${TO_CHECK}".`);
   if (marked.files.length > 0 && /^(missing|excused)$/i.test(row.get('mark')))
     remarks.push(`Their hand-in counts only if you clear "${row.get('mark')}" under "mark".`);
   return remarks;

@@ -16,6 +16,7 @@ import type { ExamRecord } from '../records/records.ts';
 import { readRecords } from '../records/store.ts';
 import { readRoster } from '../roster/read-roster.ts';
 import type { Roster } from '../roster/roster.ts';
+import { hyphenated } from './deal.ts';
 
 export interface ExamOptions extends Pick<UploadOptions, 'part' | 'roster' | 'layout' | 'out'> {
   /** Default: 1. */
@@ -42,8 +43,6 @@ export interface OpenExam extends ExamOptions, Where {
 
 export const examName = (subject: string, round = 1): string =>
   `exam ${subject}${round === 1 ? '' : ` round ${round}`}`;
-
-export const hyphenated = (name: string): string => name.replace(/[ _]/g, '-');
 
 /** Writes nothing. Throws a UsageError. */
 export function openExam(lab: Manifest, options: ExamOptions, where: Where): OpenExam {

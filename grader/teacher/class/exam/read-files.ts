@@ -5,14 +5,22 @@ import { readTree } from '../../../student/hand-in/tree.ts';
 import type { StudentExam } from '../records/records.ts';
 import type { Member, Roster } from '../roster/roster.ts';
 import type { Source } from '../submissions/batch.ts';
-import { folderUpload, type Layout, layoutOf, METADATA, platformOf, type Uploader } from '../submissions/layouts.ts';
+import {
+  folderUpload,
+  type Layout,
+  layoutOf,
+  METADATA,
+  platformOf,
+  type Upload,
+  type Uploader,
+} from '../submissions/layouts.ts';
 import { hasSameLetters } from '../submissions/names.ts';
 import { ownershipOn } from '../submissions/owners.ts';
 import { examOf } from './deal.ts';
 import type { ReceivedFile } from './hand-ins.ts';
 
-/** In bytes. It is enough for thousands of moves. */
-const SIZE_MAX = 200_000;
+/** In bytes. A hand-in has every move that its student made, and this is enough for tens of thousands. */
+const SIZE_MAX = 2_000_000;
 
 /** `roster`: the platform's own, if there is one. Throws a UsageError if the source cannot be read at all. */
 export async function readFiles(
@@ -37,6 +45,7 @@ export async function readFiles(
     text: roughTextOf(entry) ?? '',
     problem: entry.problem ?? (entry.size > SIZE_MAX ? 'is too large to be a hand-in' : undefined),
     uploader: uploaderOf(entry),
+    returned: returnedFor(topOf(entry), layout),
   }));
 }
 
@@ -60,14 +69,21 @@ function isWrapped(entries: readonly Entry[], layout: Layout): boolean {
   return isAllInside && platformAccountsOf(top, layout).length === 0;
 }
 
-/** Empty if the name is not of the platform's form. */
-function platformAccountsOf(top: string, layout: Layout): readonly Uploader[] {
+/** Undefined if the name is not of the platform's form. */
+function uploadOf(top: string, layout: Layout): Partial<Pick<Upload, 'students' | 'feedbackName'>> | undefined {
   try {
-    return layout.uploadOf(top)?.students ?? [];
+    return layout.uploadOf(top);
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
-    return [{ name: top, id: top }]; // one student's choice of a file name must not stop the marking
+    return { students: [{ name: top, id: top }] }; // one student's choice of a file name must not stop the marking
   }
+}
+
+const platformAccountsOf = (top: string, layout: Layout): readonly Uploader[] => uploadOf(top, layout)?.students ?? [];
+
+function returnedFor(top: string, layout: Layout): ReceivedFile['returned'] {
+  const name = uploadOf(top, layout)?.feedbackName;
+  return name ? { platform: layout.platform, name } : undefined;
 }
 
 /** A guess at an account's owner is good enough here, because the code in the file has to confirm it. */

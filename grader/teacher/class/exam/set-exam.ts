@@ -13,9 +13,9 @@ import type { ExamRecord, StudentExam } from '../records/records.ts';
 import { readRecords, writeRecords } from '../records/store.ts';
 import { replaceFiles } from '../results/own-files.ts';
 import type { Member } from '../roster/roster.ts';
-import { deal, examOf, FLAWS_PER_VERSION, versionAt, versionName, versionsOf } from './deal.ts';
+import { deal, examOf, FLAWS_PER_VERSION, hyphenated, versionAt, versionName, versionsOf } from './deal.ts';
 import { nameAndId } from './hand-ins.ts';
-import { examName, hyphenated, loadMaterial, type Material, type OpenExam, rosterAt } from './open-exam.ts';
+import { examName, loadMaterial, type Material, type OpenExam, rosterAt } from './open-exam.ts';
 import { keyPage } from './pages.ts';
 
 export interface SetExam {

@@ -1,4 +1,4 @@
-/** What a person decided: one CSV file for the whole term, which Lockstep reads but never changes. */
+/** What a person decided: one CSV file for the whole term, which a teacher edits by hand or at the desk. */
 import { didYouMean } from '../../../engine/base/nearest.ts';
 import { UsageError } from '../../../grading/course/errors.ts';
 import type { Time } from '../../course/time.ts';
@@ -17,6 +17,8 @@ export type When = Time | { readonly after: number };
 export type Decision =
   /** The final points, out of 100. Without `bonus`, the tests decide that. */
   | { readonly kind: 'override'; readonly points: number; readonly bonus: number | undefined }
+  /** Out of 100, and negative for a deduction. They go on top of what the tests and the late policy give. */
+  | { readonly kind: 'points'; readonly points: number }
   /** The lab does not count for this student. */
   | { readonly kind: 'excuse' }
   | { readonly kind: 'extension'; readonly when: When }

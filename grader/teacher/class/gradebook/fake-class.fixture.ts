@@ -16,7 +16,8 @@ import type { Graders } from '../grading/graders.ts';
 import { type ClassOptions, openClass } from '../open-class.ts';
 import { claimFolder } from '../results/folder.ts';
 import { gradeCell } from './grade.ts';
-import { termOf, writeGradebook } from './term.ts';
+import { termOf } from './term.ts';
+import { writeGradebook } from './term-table.ts';
 
 // Hashing the grader and comparing with solutions/ would take most of the time. They have tests of their own.
 vi.mock(import('../grading/version.ts'), async (original) => ({

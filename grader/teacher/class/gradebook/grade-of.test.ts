@@ -27,6 +27,7 @@ const versions = [
 const byHand = (grade: string, decision = '') => ({ byHand: { grade, maximum: 20, decision } });
 const oneFreeDay = { freeDays: { least: 1, most: 1, waitsFor: [] } };
 const unknownFreeDays = { freeDays: { least: 0, most: 2, waitsFor: ['01', '02'] } };
+const plus = (points: number, student = 'ada') => ({ ...adjustmentOf({ kind: 'points', points }), student });
 const onTime = submitted({ after: 0 });
 
 /** `expected`: the grade and its bonus, followed by the kinds of its doubts. */
@@ -35,6 +36,11 @@ const cases: [title: string, expected: string, work: Partial<Work>, own?: Adjust
   ['some parts of a lab', '50+7', { score: scoreOf(35, 7, 70) }],
   ['late work', '64+8', twoDaysLate],
   ['late work that the platform calls on time', '64+8 deadline', { ...twoDaysLate, isLate: false }],
+  ['points on top of a late penalty', '66.5+8', twoDaysLate, [plus(5, '*'), plus(-2.5)]],
+  ['too many points', '100+0', {}, [plus(30)]],
+  ['too few points', '0+0', {}, [plus(-90)]],
+  ['points and an override', '90+0 unused', {}, [plus(1, '*'), plus(5), override(90)]],
+  ['points without work', 'missing+0 missing unused', nothing, [plus(1, '*'), plus(5)]],
   ['work without a result', 'pending+0', { score: undefined }],
   ['an excuse', 'excused+0', twoDaysLate, [onTime, override(5), excuse, comment]],
   ['an override', '90+9', twoDaysLate, [excuse, override(90)], oneFreeDay],

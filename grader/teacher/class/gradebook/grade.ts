@@ -17,7 +17,7 @@ export interface Work extends Omit<Member, 'entry' | 'platformId'>, Timed {
   readonly versions?: readonly { readonly path: string; readonly points: string }[] | undefined;
   /** If there is no upload: the paths of uploads that belong to nobody, and could be this student's. */
   readonly unclaimed?: readonly string[] | undefined;
-  /** Those of them that resemble this student's name, and no other on the roster more. Both start with the closest. */
+  /** The uploads of nobody that resemble this student's name, and no other more. Both lists start with the closest. */
   readonly closest?: readonly string[] | undefined;
   /** Uploads that seem to be this student's, but do not count until a person confirms that. `why`: the doubt. */
   readonly guesses?: readonly { readonly path: string; readonly why: string }[] | undefined;
@@ -40,6 +40,7 @@ export type Doubt =
   | 'guessed'
   | 'unconfirmed'
   | 'closest'
+  | 'another'
   | 'unclaimed'
   | 'freeDays'
   | 'absent'
@@ -49,6 +50,7 @@ export type Doubt =
   | 'untimed'
   | 'deadline'
   | 'overridden'
+  | 'unused'
   | 'replaced';
 
 export interface Grade {
@@ -65,11 +67,16 @@ export interface Grade {
   /** What people have set for this student, in ascending order of precedence: marks, and times of submission. */
   readonly overrides: readonly string[];
   readonly times: readonly When[];
+  /** Present if points were added or deducted: the grade without them, and each line, as "-5 ada REASON". */
+  readonly added?: { readonly to: number; readonly lines: readonly string[] };
   /** Sentences for the student: everything that makes the grade differ from the tests' points, and the comments. */
   readonly notes: readonly string[];
   /** For the teacher only. */
   readonly doubts: readonly { readonly kind: Doubt; readonly text: string; readonly line?: string }[];
 }
+
+/** The end of every doubt that has a `line`. */
+export const ADD_THIS = 'add this to the adjustments:';
 
 /** To two decimals. The small term keeps a half, such as 1.005, from rounding down for lack of an exact binary form. */
 export const rounded = (points: number): number => Math.round(100 * points + 1e-7) / 100;
@@ -93,7 +100,7 @@ export function gradeOf(work: Work, terms: Terms, own: readonly Adjustment[]): G
   const advise = (kind: Doubt, text: string, remedy: Adjustment['kind'], value: string) =>
     doubts.push({
       kind,
-      text: `${text} add this to the adjustments:`,
+      text: `${text} ${ADD_THIS}`,
       line: csvOf([[terms.name, work.id, remedy, value, 'REASON']]).trim(),
     });
   const comments = own.flatMap((it) => (it.kind === 'comment' ? `Comment: ${withFullStop(it.text)}` : []));
@@ -107,7 +114,14 @@ export function gradeOf(work: Work, terms: Terms, own: readonly Adjustment[]): G
   const scaling =
     tested && tested.of !== 100 ? [`The ${tested.of} points for the assigned parts are scaled to 100.`] : [];
   const notes = [...lateness.notes, ...(decision === undefined ? [...scaling, ...lateness.penalty] : [])];
+  const additions = own.filter((it) => it.kind === 'points');
   const conclude = (status: Grade['status'], points?: number): Grade => {
+    // A line for the whole class is not meant for those who are excused, or who handed in nothing.
+    if (decision !== undefined || status === 'missing')
+      for (const { place } of additions.filter(({ student }) => student !== '*')) {
+        const why = decision === undefined ? 'nothing was handed in' : `the ${decision.kind} is final`;
+        doubts.push({ kind: 'unused', text: `The points at ${place} do not count, because ${why}.` });
+      }
     // The tests' own grade is never a surprise, even if this folder has not exported it.
     const differs =
       byHand !== undefined &&
@@ -167,6 +181,11 @@ export function gradeOf(work: Work, terms: Terms, own: readonly Adjustment[]): G
   for (const { path, why } of work.guesses ?? []) {
     const instead = work.upload === undefined ? '' : ` instead of ${work.upload}`;
     advise('guessed', `${path} may be theirs. ${why} To count it${instead},`, 'upload', path);
+  }
+  if (work.upload !== undefined && claim === undefined && work.closest !== undefined) {
+    for (const path of work.closest.filter((it) => !work.guesses?.some(({ path }) => path === it)))
+      advise('another', `No name on the roster is closer to ${path} than theirs. To count it instead,`, 'upload', path);
+    if (work.guesses === undefined) advise('another', `To keep ${work.upload},`, 'upload', work.upload);
   }
   if (work.guesses !== undefined && score === 'missing') {
     advise(
@@ -244,8 +263,17 @@ export function gradeOf(work: Work, terms: Terms, own: readonly Adjustment[]): G
     return conclude('pending');
   }
   doubts.push(...lateness.doubts.map((text) => ({ kind: 'deadline' as const, text })));
-  return conclude('graded', earned);
+  if (additions.length === 0) return conclude('graded', earned);
+  const sum = rounded(additions.reduce((total, it) => total + it.points, earned));
+  const limited = Math.min(100, Math.max(0, sum));
+  notes.push(...additions.map(additionWords));
+  if (limited !== sum) notes.push(`A grade cannot be ${limited === 0 ? 'below' : 'above'} ${limited}.`);
+  const lines = additions.map(({ student, points, reason }) => `${points} ${student} ${reason}`);
+  return { ...conclude('graded', limited), added: { to: earned, lines } };
 }
+
+const additionWords = ({ points, reason }: Adjustment & { kind: 'points' }): string =>
+  `${plural(Math.abs(points), 'point')} ${points > 0 ? 'added' : 'deducted'}: ${withFullStop(reason)}`;
 
 /** An override does not return the days, or an appeal in one lab would change the grade in another. */
 function freeDaysUsed({ lacks, freeDays }: Lateness, decision: 'override' | 'excuse' | undefined): number | undefined {

@@ -91,9 +91,9 @@ export interface Lateness {
   readonly doubts: readonly string[];
 }
 
-/** `own`: the student's adjustments. Throws a UsageError if the times cannot be compared. */
-export function latenessOf(work: Timed, terms: Terms, own: readonly Adjustment[]): Lateness {
-  const { due, late: policy, release = '', solution } = terms;
+/** The times that count for a student. `when`, the time of submission, is undefined if it is not known. */
+export function timesOf(work: Timed, terms: Terms, own: readonly Adjustment[]) {
+  const { due } = terms;
   const extensions = [
     ...(work.extension && clockOf(work.extension, terms) > (due ?? 0) ? [{ when: work.extension, reason: '' }] : []),
     ...own.flatMap((it) => (it.kind === 'extension' ? it : [])),
@@ -102,6 +102,16 @@ export function latenessOf(work: Timed, terms: Terms, own: readonly Adjustment[]
   const extension = extensions.sort((a, b) => clockOf(a.when, terms) - clockOf(b.when, terms)).at(-1);
   const isStale = (when: When | undefined) => work.staleTimes?.some((it) => isDeepStrictEqual(it, when));
   const corrected = own.filter((it) => it.kind === 'submitted').findLast(({ when }) => !isStale(when));
+  const deadline = Math.max(due ?? 0, extension ? clockOf(extension.when, terms) : 0);
+  const isInDoubt = work.hasLater && work.submitted !== undefined && clockOf(work.submitted, terms) > deadline;
+  const when = corrected?.when ?? (isInDoubt || isStale(work.submitted) ? undefined : work.submitted);
+  return { extension, corrected, deadline, isInDoubt, when };
+}
+
+/** `own`: the student's adjustments. Throws a UsageError if the times cannot be compared. */
+export function latenessOf(work: Timed, terms: Terms, own: readonly Adjustment[]): Lateness {
+  const { due, late: policy, release = '', solution } = terms;
+  const { extension, corrected, deadline, isInDoubt, when } = timesOf(work, terms, own);
   const because = (reason: string) => (reason === '' ? '.' : `: ${withFullStop(reason)}`);
   const notes = [
     ...(extension ? [`Extension until ${describeWhen(extension.when, terms)}${because(extension.reason)}`] : []),
@@ -110,9 +120,6 @@ export function latenessOf(work: Timed, terms: Terms, own: readonly Adjustment[]
       : []),
   ];
   const isDecided = own.some(({ kind }) => kind === 'extension' || kind === 'submitted');
-  const deadline = Math.max(due ?? 0, extension ? clockOf(extension.when, terms) : 0);
-  const isInDoubt = work.hasLater && work.submitted !== undefined && clockOf(work.submitted, terms) > deadline;
-  const when = corrected?.when ?? (isInDoubt || isStale(work.submitted) ? undefined : work.submitted);
   if (due === undefined || when === undefined) {
     const isMarked = work.isLate || work.mayBeLate;
     const needsTime = isMarked || work.isUnsubmitted || work.isAdded || isInDoubt;
@@ -178,7 +185,8 @@ export function clockOf(when: When, { due, zone }: Terms): number {
   );
 }
 
-function describeWhen(when: When, terms: Terms): string {
+/** A date and time, or "2 days after the deadline" if there is no deadline. */
+export function describeWhen(when: When, terms: Terms): string {
   if (!('after' in when) || terms.due !== undefined) return formatTime(clockOf(when, terms));
   const hours = (24 * when.after) / DAY;
   if (hours === 0) return 'the deadline';

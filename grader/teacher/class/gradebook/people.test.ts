@@ -19,6 +19,7 @@ const classOf = (assignment: Assignment, works: readonly Work[], adjustments: Ad
   students: works.map((work) => ({ work, told: '' })),
   terms: { ...assignment, late },
   adjustments,
+  adjustmentsFile: '',
   out: '',
   inputs: [],
 });

@@ -3,16 +3,17 @@ import { UsageError } from '../../../grading/course/errors.ts';
 import type { Assignment } from '../../course/assignments.ts';
 import type { CourseFile } from '../../course/course-file.ts';
 import { idsOf, lookupBy } from '../roster/roster.ts';
-import { adjustmentsFor } from './adjustments.ts';
+import { type Adjustment, adjustmentsFor } from './adjustments.ts';
 import { type Grade, gradeOf, type Work } from './grade.ts';
 import type { FreeDays } from './lateness.ts';
 import { isSavedFor, resultFolders, type SavedClass, savedClasses, savedIn } from './saved.ts';
 
 export interface Person {
   latest: Work;
-  /** Both are by the assignment's name. The grade is undefined if the student was not in that class. */
+  /** All three are by the assignment's name. The grade is undefined if the student was not in that class. */
   readonly works: Map<string, Work>;
   readonly grades: Map<string, Grade | undefined>;
+  readonly adjustments: Map<string, readonly Adjustment[]>;
 }
 
 type Class = Pick<SavedClass, 'assignment' | 'hasTermIds'> & { readonly students: readonly { readonly work: Work }[] };
@@ -49,12 +50,13 @@ export function peopleIn(classes: readonly Class[]): Person[] {
         waiting.delete(work);
       }
     }
-    for (const work of waiting) people.push({ latest: work, works: new Map([[name, work]]), grades: new Map() });
+    for (const work of waiting)
+      people.push({ latest: work, works: new Map([[name, work]]), grades: new Map(), adjustments: new Map() });
   }
   return people;
 }
 
-/** Fills in each person's `grades`. Throws a UsageError. */
+/** Fills in each person's `grades` and `adjustments`. Throws a UsageError. */
 export function addGrades(
   people: readonly Person[],
   classes: readonly SavedClass[],
@@ -65,12 +67,15 @@ export function addGrades(
     // An adjustment may be for someone who joined after this lab was graded.
     const workOf = ({ works, latest }: Person) => works.get(name) ?? unlisted(latest);
     const listed = people.map(workOf);
-    const strangers = saved.students.flatMap(({ work }) => (listed.some(({ id }) => id === work.id) ? [] : work));
+    const ids = new Set(listed.map(({ id }) => id));
+    const strangers = saved.students.flatMap(({ work }) => (ids.has(work.id) ? [] : work));
     const adjustments = adjustmentsFor(name, [...listed, ...strangers], saved.adjustments);
     for (const person of people) {
       const work = workOf(person);
       const terms = { ...saved.terms, freeDays: freeDaysLeftFor(person, saved.assignment, course) };
-      const grade = gradeOf(work, terms, adjustments.get(work.id) ?? []);
+      const own = adjustments.get(work.id) ?? [];
+      const grade = gradeOf(work, terms, own);
+      person.adjustments.set(name, own);
       person.grades.set(name, grade.status === 'missing' && !person.works.has(name) ? undefined : grade);
     }
   }

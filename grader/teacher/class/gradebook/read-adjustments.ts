@@ -8,13 +8,14 @@ import { labAndPart } from '../../course/assignment-name.ts';
 import { type Assignment, assignmentOf } from '../../course/assignments.ts';
 import type { CourseFile } from '../../course/course-file.ts';
 import { DAY, parseTime, type Time } from '../../course/time.ts';
-import { columnOf, normalText, numberIn, readRows, readTable } from '../csv.ts';
+import { columnOf, normalText, numberIn, readRows, readTable, type Table } from '../csv.ts';
 import { type Adjustment, COLUMNS, type Decision, type When } from './adjustments.ts';
 import { mistakeInTime, termsOf } from './lateness.ts';
 
 /** For each kind, a function that reads its value. A string says what the value should have been. */
 const valueParsers: Record<Decision['kind'], (value: string) => Decision | string> = {
   override(value) {
+    if (/^[-+−]/.test(value)) return 'the final points. To add or deduct some, use the kind "points"';
     const [, given, of = '100', extra] = /^([\d.,]+)(?: ?(?:\/|of) ?([\d.,]+))?(?: ?\+ ?(\d+))?$/.exec(value) ?? [];
     const points = (100 * (numberIn(given) ?? Number.NaN)) / (numberIn(of) ?? Number.NaN);
     // Whoever sets 0 does not mean to leave a bonus.
@@ -23,6 +24,13 @@ const valueParsers: Record<Decision['kind'], (value: string) => Decision | strin
     return points <= 100
       ? { kind: 'override', points, bonus }
       : 'the points out of 100, such as 95; with a bonus, as in 95 + 10; or out of another maximum, as in 19 of 20';
+  },
+  points(value) {
+    // A spreadsheet drops the plus sign.
+    const [, sign, digits] = /^([-+−]?) ?([\d.,]+)$/.exec(value) ?? [];
+    const size = numberIn(digits) ?? 0;
+    const points = sign === '' || sign === '+' ? size : -size;
+    return size > 0 && size <= 100 ? { kind: 'points', points } : 'the points to add or deduct, such as +5 or -2.5';
   },
   excuse: (value) => (value === '' ? { kind: 'excuse' } : 'empty'),
   extension(value) {
@@ -46,15 +54,21 @@ function parseWhen(value: string): When | undefined {
  * `shown`: the path as the user knows it. `typed`: assignment name → the deadline that `--due` gave it. Throws a
  * UsageError that lists the mistakes in the file.
  */
-export function readAdjustments(
+export const readAdjustments = (
   path: string,
   shown: string,
   course: CourseFile | undefined,
-  typed: Readonly<Record<string, Time | undefined>> = {},
-): Adjustment[] {
-  const table = readTable(path, shown);
+  typed: TypedDeadlines = {},
+): Adjustment[] => parseAdjustments(readTable(path, shown), course, typed);
+
+type TypedDeadlines = Readonly<Record<string, Time | undefined>>;
+
+/** See `readAdjustments`. */
+export function parseAdjustments(table: Table, course: CourseFile | undefined, typed: TypedDeadlines): Adjustment[] {
+  const { shown } = table;
   const columns = COLUMNS.map((name) => columnOf(table, name));
   if (columns.includes(-1)) throw new UsageError(`${shown}:1: The first line must be ${COLUMNS.join(',')}`);
+  const assignments = new Map<string, Assignment>();
   return readRows(table, (cells, place) => {
     const [lab = '', student = '', word = '', value = '', reason = ''] = columns.map((it) =>
       normalText(cells[it] ?? ''),
@@ -66,7 +80,8 @@ export function readAdjustments(
     const decision = valueParsers[kind as Decision['kind']](value); // checked above
     if (typeof decision === 'string') throw new UsageError(`For ${kind}, the value must be ${decision}.`);
     if (reason === '' && kind !== 'comment') throw new UsageError('Give a reason. The student will see it.');
-    const assignment = assignmentNamed(lab, course);
+    const assignment = assignments.get(lab) ?? assignmentNamed(lab, course);
+    assignments.set(lab, assignment); // looking it up reads the lab's folder
     const terms = termsOf(assignment, course, typed[assignment.name]);
     const mistake = 'when' in decision ? mistakeInTime(decision.kind, decision.when, terms) : undefined;
     if (mistake !== undefined) throw new UsageError(mistake);

@@ -17,6 +17,7 @@ const ada = (cell: number | Grade['status'], grade: Partial<Grade> = {}, work: P
 });
 const nothing = { score: 'missing', upload: undefined } as const;
 const overridden = (...overrides: string[]) => ({ isOverridden: true, overrides });
+const withPoints = (to: number, ...lines: string[]) => ({ added: { to, lines } });
 const timed = { times: [{ after: 1 }] };
 const doubts = [
   { kind: 'guessed', text: 'Add this:', line: '00,ada,upload,x,REASON' },
@@ -36,11 +37,22 @@ const accepted: Case[] = [
   ['a first override', ada(80), ada(10, overridden('10'))],
   ['a further override', ada(80, overridden('5', '80')), ada(10, overridden('5', '80', '10'))],
   ['a corrected time', ada(80), ada(72, timed)],
+  ['a new deduction', ada(80), ada(75, withPoints(80, '-5 ada'))],
+  ['a further deduction', ada(82, withPoints(80, '2 ada')), ada(77, withPoints(80, '2 ada', '-5 ada'))],
   ['a grade on the platform', ada(80), ada('pending', { doubts: [...doubts, { kind: 'byHand', text: '' }] })],
   ['a new id with the old one as an alias', ada(80), ada(80, {}, { id: 'a', aliases: ['ADA'], upload: 'a' })],
   ['a new id with the same upload', ada(80), ada(80, {}, { id: 'a' })],
   ['a newcomer with a similar id', ada(80), ada(10, {}, { id: 'ADA' }), ada(80)],
 ];
+
+test.each<[string, Recorded[], Recorded[]]>([
+  ['a deleted line that added points', [ada(85, withPoints(80, '5 ada'))], [ada(80)]],
+  ['the same, with a corrected time', [ada(85, withPoints(80, '5 ada'))], [ada(80, timed)]],
+  ['a loss that comes with a new deduction', [ada(80)], [ada(70, withPoints(75, '-5 ada'))]],
+  ['a lower bonus that comes with one', [ada(80, { bonus: 5 })], [ada(75, withPoints(80, '-5 ada'))]],
+  ["another group's override", [ada(80, {}, { group: 'A' })], [ada(0, overridden('B 0'), { group: 'B' })]],
+  ["another group's deduction", [ada(80, {}, { group: 'A' })], [ada(30, withPoints(80, '-50 B'), { group: 'B' })]],
+])('%s is refused', (_, before, after) => expect(lossesBetween(before, after)).toHaveLength(1));
 
 const refused: Case[] = [
   ['fewer points', ada(80), ada(79, { bonus: 5, doubts }, { score: scoreOf(79), upload: 'new.zip' })],

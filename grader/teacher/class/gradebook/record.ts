@@ -11,7 +11,7 @@ import type { Ledger, Recorded, Records } from '../records/records.ts';
 import { readRecords, writeRecords } from '../records/store.ts';
 import { HISTORY_COLUMNS } from '../records/traces.ts';
 import { idsOf } from '../roster/roster.ts';
-import { gradeCell } from './grade.ts';
+import { type Grade, gradeCell } from './grade.ts';
 
 /** Where a record is kept: its folder, and the name of the CSV file with its history. */
 export type RecordPlace = { readonly folder: string; readonly file: string };
@@ -23,6 +23,14 @@ const ledgerAt = ({ folder, file }: RecordPlace): Ledger =>
   readRecords(folder)?.ledgers?.[file] ?? { grades: [], history: [] };
 
 export const recordedAt = (place: RecordPlace): readonly Recorded[] => ledgerAt(place).grades;
+
+/** The changes to a student's grades, oldest first. */
+export function historyAt(place: RecordPlace, student: Recorded['work']) {
+  const rows = ledgerAt(place).history.flatMap((revision) => revision.map((row) => row.map((it) => String(it ?? ''))));
+  return rows.flatMap(([, id = '', column = '', before = '', after = '', why = '']) =>
+    idsOf(student).includes(id.toLowerCase()) ? { column, before, after, why } : [],
+  );
+}
 
 /** How many runs have changed a grade. */
 export const revisionAt = (place: RecordPlace): number => ledgerAt(place).history.length;
@@ -70,7 +78,8 @@ function changesBetween(before: readonly Recorded[], after: readonly Recorded[])
   );
 }
 
-const gradeText = (it: Recorded | undefined): string =>
+/** "90", "100 + 20", "pending" */
+export const gradeText = (it: Recorded | undefined): string =>
   `${gradeCell(it?.grade)}${it?.grade.bonus ? ` + ${it.grade.bonus}` : ''}`;
 
 /** The grades that would be lowered or removed, apart from those that a person has decided on. */
@@ -89,16 +98,30 @@ function isIntended({ before, after }: Change): boolean {
   if (before === undefined || after === undefined) return false;
   const { status, isOverridden, overrides, times, doubts } = after.grade;
   if (status === 'excused' || doubts.some(({ kind }) => kind === 'byHand')) return true;
+  // A wrong roster can move a student to a group whose old lines then look new.
+  if (before.work.group !== after.work.group) return false;
   // A line that takes effect because another was deleted is not a new decision.
   const isNew = <T>(now: readonly T[], earlier: readonly T[]) =>
     now.length > 0 && !earlier.some((it) => isDeepStrictEqual(it, now.at(-1)));
   if (isOverridden) return isNew(overrides, before.grade.overrides);
-  const hasNewTime = isNew(times, before.grade.times);
   const wasTested = before.grade.status === 'graded' && !before.grade.isOverridden;
-  return hasNewTime && wasTested && status === 'graded' && isDeepStrictEqual(before.work.score, after.work.score);
+  if (!wasTested || status !== 'graded' || hasLostAddition(before.grade, after.grade)) return false;
+  if (isNew(times, before.grade.times) && isDeepStrictEqual(before.work.score, after.work.score)) return true;
+  const hasOtherLoss =
+    withoutAdditions(after.grade) < withoutAdditions(before.grade) || after.grade.bonus < before.grade.bonus;
+  return !hasOtherLoss; // only a new deduction is left
 }
 
-function explainChange({ before, after }: Change): string {
+const withoutAdditions = ({ added, points = 0 }: Grade): number => added?.to ?? points;
+
+/** Whether a line that added points has been deleted or changed. */
+function hasLostAddition(before: Grade, after: Grade): boolean {
+  const countIn = ({ added }: Grade, line: string) => added?.lines.filter((it) => it === line).length ?? 0;
+  return (before.added?.lines ?? []).some((it) => !it.startsWith('-') && countIn(after, it) < countIn(before, it));
+}
+
+/** Sentences that say why a grade has changed. */
+export function explainChange({ before, after }: Change): string {
   if (after === undefined) return '';
   const { score, upload } = after.work;
   const sentences: string[] = [];

@@ -9,7 +9,8 @@ import type { CourseFile } from '../../course/course-file.ts';
 import { RECORDS, writeRecords } from '../records/store.ts';
 import { recordGrades, recordPlaceIn } from './record.ts';
 import { saveClass } from './saved.fixture.ts';
-import { termOf, writeGradebook } from './term.ts';
+import { termOf } from './term.ts';
+import { writeGradebook } from './term-table.ts';
 import { adjustmentsFile, afterDue, assignmentNamed, courseFileWith, late, scoreOf, workOf } from './work.fixture.ts';
 
 const first = assignmentNamed('00');

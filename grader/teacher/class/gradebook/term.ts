@@ -3,31 +3,30 @@
  * saved, so it follows the current course file and adjustments.
  */
 import { existsSync } from 'node:fs';
-import { basename, dirname, join, parse } from 'node:path';
+import { dirname, join } from 'node:path';
 import { UsageError } from '../../../grading/course/errors.ts';
-import { isWithin, shownFrom } from '../../../student/hand-in/files.ts';
+import { shownFrom } from '../../../student/hand-in/files.ts';
 import type { CourseFile } from '../../course/course-file.ts';
 import { COURSE_FILE } from '../../course/entries.ts';
-import { csvOf } from '../csv.ts';
-import type { Recorded } from '../records/records.ts';
-import { RECORDS, readRecords } from '../records/store.ts';
-import { historiesIn } from '../records/traces.ts';
-import { replaceFiles } from '../results/own-files.ts';
+import { foldersToLock } from '../open-uploads.ts';
+import type { Recorded, SavedStudent } from '../records/records.ts';
+import { readRecords, withSnapshot } from '../records/store.ts';
 import { readRoster } from '../roster/read-roster.ts';
-import { byNameAndId, idsOf, type Member } from '../roster/roster.ts';
-import { type Grade, gradeCell, rounded } from './grade.ts';
-import { readMarks } from './marks.ts';
+import { byNameAndId, idsOf, type Member, type Sheet } from '../roster/roster.ts';
+import { prevailingAdjustment } from './adjustments.ts';
+import { type Grade, rounded } from './grade.ts';
+import { readMarks, studentAmong } from './marks.ts';
 import { addGrades, type Person, peopleIn } from './people.ts';
+import { recordedAt, recordPlaceIn } from './record.ts';
 import {
-  lossesBetween,
-  type RecordPlace,
-  recordedAt,
-  recordGrades,
-  recordPlaceIn,
-  refuseLosses,
-  wasRecordedAt,
-} from './record.ts';
-import { gradeHash, resultFolders, type SavedClass, savedClasses } from './saved.ts';
+  assessmentFolders,
+  type EditedFile,
+  gradeHash,
+  resultFolders,
+  type SavedClass,
+  savedClasses,
+  savedIn,
+} from './saved.ts';
 
 export interface TermRow extends Pick<Member, 'name' | 'id' | 'aliases'> {
   /** One for each column. Undefined: the student was not in that lab's class. */
@@ -37,12 +36,40 @@ export interface TermRow extends Pick<Member, 'name' | 'id' | 'aliases'> {
   readonly bonus: number | undefined;
   /** How many free late days are left. Undefined if that is not known. */
   readonly freeDays: number | undefined;
+  /** Both are by the assignment's name. */
+  readonly saved: ReadonlyMap<string, SavedStudent>;
+  readonly adjustments: Person['adjustments'];
+  /** See `Entry.keys`. Undefined unless the student is known to be on Canvas. */
+  readonly canvasKeys: readonly string[] | undefined;
+}
+
+export interface TermColumn {
+  /** The lab and its first part, or the title. */
+  readonly id: string;
+  readonly title: string;
+  /** Of the total. */
+  readonly percent: number;
+  /** The file with the marks, unless it is a lab. */
+  readonly file?: string | undefined;
+}
+
+/** The arguments of `termOf`. */
+export interface TermSource {
+  readonly folders: readonly string[];
+  /** Whether the teacher named the folders. Otherwise, there is just the one from the course file. */
+  readonly isTyped: boolean;
+  readonly course: CourseFile | undefined;
+  readonly cwd: string;
 }
 
 /** A column's title is "lab 05", "lab 09A", or the name of a column of marks. */
 export interface Term {
-  /** The columns that have results. `id`: the lab and its first part, or the title. `percent`: of the total. */
-  readonly columns: readonly { readonly id: string; readonly title: string; readonly percent: number }[];
+  /** The columns that have results. */
+  readonly columns: readonly TermColumn[];
+  /** One for each of the first columns. */
+  readonly labs: readonly SavedClass[];
+  /** Those into which the labs' grades are imported, or whose roster the course has. */
+  readonly platforms: readonly Sheet['platform'][];
   /** Sorted by name. */
   readonly rows: readonly TermRow[];
   readonly hasFreeDays: boolean;
@@ -58,28 +85,33 @@ export interface Term {
   readonly inputs: readonly string[];
 }
 
-const columnTitle = ({ assignment }: Pick<SavedClass, 'assignment'>): string => `lab ${assignment.name}`;
+export const columnTitle = ({ assignment }: Pick<SavedClass, 'assignment'>): string => `lab ${assignment.name}`;
 
 /** `folders`: absolute; folders of results, or folders up to two levels above them. Throws a UsageError. */
-export function termOf(folders: readonly string[], course: CourseFile | undefined, cwd: string): Term {
+export function termOf(
+  folders: readonly string[],
+  course: CourseFile | undefined,
+  cwd: string,
+  {
+    edited,
+    outs = resultFolders(folders),
+  }: { readonly edited?: EditedFile | undefined; readonly outs?: readonly string[] } = {},
+): Term {
   const { assignments = [], marks = [], late, roster = [] } = course ?? {};
-  const classes = savedClasses(resultFolders(folders), course, cwd);
+  const classes = savedClasses(outs, course, cwd, edited);
   const people = peopleIn(classes).sort((a, b) => byNameAndId(a.latest, b.latest));
   addGrades(people, classes, course);
-  const inLabs = people.map(({ latest: { name, id }, works }) => ({
-    name,
-    id,
-    aliases: [...new Set([...works.values()].flatMap(idsOf))],
-  }));
-  const students = classes.length > 0 ? inLabs : studentsWithoutLabs(folders, course, cwd).sort(byNameAndId);
+  const { students, platforms } = classes.length > 0 ? enrolmentIn(classes, people) : enrolmentOn(folders, course, cwd);
 
-  const columns = classes.map((it) => ({
-    id: `${it.lab} ${it.parts?.[0] ?? it.assignment.lab.parts[0]?.id}`,
-    title: columnTitle(it),
-    weight: it.assignment.weight,
-    shown: shownFrom(cwd, join(it.out, 'review.txt')),
-    grades: people.map(({ grades }) => grades.get(it.assignment.name)),
-  }));
+  const columns = classes.map(
+    (it): WeightedColumn => ({
+      id: `${it.lab} ${it.parts?.[0] ?? it.assignment.lab.parts[0]?.id}`,
+      title: columnTitle(it),
+      weight: it.assignment.weight,
+      shown: shownFrom(cwd, join(it.out, 'review.txt')),
+      grades: people.map(({ grades }) => grades.get(it.assignment.name)),
+    }),
+  );
   const ungraded = assignments
     .filter((assignment) => assignment.weight > 0 && !classes.some((it) => it.assignment === assignment))
     .map((assignment) => columnTitle({ assignment }));
@@ -87,7 +119,7 @@ export function termOf(folders: readonly string[], course: CourseFile | undefine
     const { name, weight, file } = column;
     const shown = shownFrom(cwd, file);
     if (existsSync(file))
-      columns.push({ id: name, title: name, weight, shown, grades: readMarks(column, shown, students) });
+      columns.push({ id: name, title: name, weight, shown, file, grades: readMarks(column, shown, students) });
     else if (weight > 0) ungraded.push(`${name} (${shown})`);
   }
 
@@ -99,7 +131,14 @@ export function termOf(folders: readonly string[], course: CourseFile | undefine
     return gradesIn(saved, people).some(({ work, grade }) => told.get(work) !== gradeHash(grade));
   };
   return {
-    columns: columns.map(({ id, title, weight }) => ({ id, title, percent: rounded((100 * weight) / sum) })),
+    columns: columns.map(({ id, title, weight, file }) => ({
+      id,
+      title,
+      file,
+      percent: rounded((100 * weight) / sum),
+    })),
+    labs: classes,
+    platforms,
     rows: students.map((student, nth) => {
       const grades = columns.map((column) => column.grades[nth]);
       return { ...student, grades, ...totalOf(grades, weights), freeDays: freeDaysLeft(late?.freeDays ?? 0, grades) };
@@ -113,17 +152,102 @@ export function termOf(folders: readonly string[], course: CourseFile | undefine
   };
 }
 
+/** Like `termOf`, but a lab whose first grading has not finished has no results. `class` may be at work on it. */
+export function termSoFar({ folders, course, cwd }: TermSource, edited?: EditedFile): Term {
+  return withSnapshot(() => termOf(folders, course, cwd, { edited, outs: finishedIn(folders) }));
+}
+
+/** Its `labs`, which are quicker to get. */
+export const labsSoFar = ({ folders, course, cwd }: TermSource): SavedClass[] =>
+  withSnapshot(() => savedClasses(finishedIn(folders), course, cwd));
+
+const finishedIn = (folders: readonly string[]): string[] => resultFolders(folders).filter(savedIn);
+
+interface WeightedColumn extends Omit<TermColumn, 'percent'> {
+  readonly weight: number;
+  /** The file that shows why a grade is pending. */
+  readonly shown: string;
+  readonly grades: readonly (Grade | undefined)[];
+}
+
+interface Enrolment extends Pick<Term, 'platforms'> {
+  readonly students: readonly Omit<TermRow, 'grades' | 'total' | 'bonus' | 'freeDays'>[];
+}
+
+function enrolmentIn(classes: readonly SavedClass[], people: readonly Person[]): Enrolment {
+  const byWork = new Map(classes.flatMap(({ students }) => students.map((it) => [it.work, it] as const)));
+  const students = people.map(({ latest: { name, id }, works, adjustments }) => {
+    // Each of a person's works is from one of the classes.
+    const saved = new Map([...works].map(([lab, work]) => [lab, byWork.get(work) as SavedStudent]));
+    const aliases = [...new Set([...works.values()].flatMap(idsOf))];
+    const canvasKeys = [...saved.values()].findLast((it) => it.canvasKeys)?.canvasKeys;
+    return { name, id, aliases, saved, adjustments, canvasKeys };
+  });
+  // Moodle's participant numbers mean nothing outside their assignment.
+  const platforms = classes.flatMap(({ platform, hasTermIds }) => (platform && hasTermIds ? platform : []));
+  return { students, platforms: [...new Set(platforms)] };
+}
+
 /** An exam may be marked before any lab is graded. Only the roster then says who is in the class. */
-function studentsWithoutLabs(folders: readonly string[], course: CourseFile | undefined, cwd: string): Member[] {
+function enrolmentOn(folders: readonly string[], course: CourseFile | undefined, cwd: string): Enrolment {
   const first = course?.assignments[0];
   const hasMarks = course && folders.includes(course.results) && course.marks.some(({ file }) => existsSync(file));
-  if (hasMarks && course.roster !== undefined && first !== undefined)
-    return [...readRoster(course.roster, shownFrom(cwd, course.roster), first).members];
+  if (hasMarks && course.roster !== undefined && first !== undefined) {
+    const { members, sheet } = readRoster(course.roster, shownFrom(cwd, course.roster), first);
+    const students = members.toSorted(byNameAndId).map(({ name, id, aliases, entry }) => {
+      const canvasKeys = sheet?.platform === 'canvas' ? entry?.keys : undefined;
+      return { name, id, aliases, saved: new Map(), adjustments: new Map(), canvasKeys };
+    });
+    return { students, platforms: sheet === undefined ? [] : [sheet.platform] };
+  }
   const alternative = hasMarks ? ` To count only the other marks, set "roster" in ${COURSE_FILE}.` : '';
   throw new UsageError(
     `No lab has results in ${folders.map((it) => shownFrom(cwd, it)).join(', ')}.${alternative} To grade a lab, run: ` +
       `npx lockstep class ${first?.name ?? 'LAB'} SUBMISSIONS`,
   );
+}
+
+/** `word`: an id or a name. Throws a UsageError. */
+export const studentNamed = (word: string, { rows }: Term): TermRow =>
+  rows.find(({ id }) => id === word) ?? studentAmong(word, rows);
+
+/** `word`: an assignment's name, such as "05" or "09B", or its number. Throws a UsageError. */
+export function labNamed(word: string, labs: readonly SavedClass[]): SavedClass {
+  const name = word.toUpperCase().replace(/^\d(?!\d)/, '0$&');
+  const found = labs.find(({ assignment }) => assignment.name === name || assignment.lab.id === word);
+  if (found !== undefined) return found;
+  const graded = labs.map(({ assignment }) => assignment.name).join(', ');
+  throw new UsageError(`There are no results for lab "${word}". These labs have some: ${graded || 'none'}.`);
+}
+
+/** Whether an adjustment has changed which upload counts for the student, and `class` has not graded that one yet. */
+export function awaitsRegrade({ saved, adjustments }: TermRow, { assignment, review }: SavedClass): boolean {
+  const claim = prevailingAdjustment(adjustments.get(assignment.name) ?? [], 'upload');
+  return review !== undefined && claim?.path !== saved.get(assignment.name)?.claim;
+}
+
+/**
+ * A lab's grades as they should be recorded. One that awaits a regrade stays as it was, because a time of submission
+ * that is recorded with the old upload would be taken to be that upload's.
+ */
+export function gradesToRecord({ rows, classes }: Term, saved: SavedClass): Recorded[] {
+  const waiting = rows.filter((row) => awaitsRegrade(row, saved));
+  const ids = new Set(waiting.map((row) => row.saved.get(saved.assignment.name)?.work.id));
+  const recorded = recordedAt(recordPlaceIn(saved.out));
+  return (classes.get(saved.out) ?? []).flatMap((it) =>
+    ids.has(it.work.id) ? recorded.filter(({ work }) => work.id === it.work.id) : it,
+  );
+}
+
+/** What to lock in order to record the term's grades. */
+export const foldersOfTerm = ({ folders, course }: TermSource): string[] =>
+  resultFolders(folders).flatMap((out) => foldersToLock({ course, out }));
+
+/** The folders of the quizzes and exams among the results, and of any others that the course file counts. */
+export function assessmentsOfTerm({ folders, course }: TermSource): string[] {
+  const counted = course?.marks.map(({ file }) => dirname(file)) ?? [];
+  const isAssessment = (folder: string) => Boolean(readRecords(folder)?.exam ?? readRecords(folder)?.quiz);
+  return [...new Set([...assessmentFolders(folders), ...counted.filter(isAssessment)])];
 }
 
 const gradesIn = (saved: SavedClass, people: readonly Person[]): Recorded[] =>
@@ -148,55 +272,4 @@ function totalOf(grades: TermRow['grades'], weights: readonly number[]): Pick<Te
   const meanOf = (field: 'points' | 'bonus') =>
     isKnown ? rounded(weightedSum((grade) => grade?.[field] ?? 0) / weightedSum(() => 1)) : undefined;
   return { total: meanOf('points'), bonus: meanOf('bonus') };
-}
-
-/**
- * Records the grades, and writes the table. If the teacher has edited the last one, that moves to edited/. Throws a
- * UsageError, before it writes anything, if it would replace another file or lower a grade without `allowLower`.
- */
-export function writeGradebook(path: string, shown: string, term: Term, allowLower = false): void {
-  const folder = dirname(path);
-  const name = basename(path);
-  const place = { folder, file: `${parse(name).name}-history.csv` };
-  if (term.inputs.some((it) => isWithin(path, it)) || !mayWriteTable(name, place))
-    throw new UsageError(`${shown} is not a table that \`gradebook\` wrote. Choose another file with --out.`);
-  const cells = term.rows.flatMap(({ name, id, aliases, grades }) =>
-    term.columns.flatMap(({ id: columnId, title }, nth) => {
-      const grade = grades[nth];
-      return grade === undefined ? [] : { column: title, columnId, work: { name, id, aliases }, grade };
-    }),
-  );
-  if (!allowLower) {
-    // A lab has a record of its own, in which `class` may already have lowered a grade. That record cannot vouch for
-    // a grade that it never had, as when the lab has been graded again in a new folder.
-    const labs = new Map(
-      [...term.classes.keys()].map((out, nth) => [term.columns[nth]?.id, wasRecordedAt(recordPlaceIn(out))]),
-    );
-    const others = recordedAt(place).filter((it) => !labs.get(it.columnId)?.(it));
-    const inLabs = [...term.classes].flatMap(([out, grades]) => lossesBetween(recordedAt(recordPlaceIn(out)), grades));
-    refuseLosses([...inLabs, ...lossesBetween(others, cells)]);
-  }
-  for (const [out, grades] of term.classes) replaceFiles(out, recordGrades(recordPlaceIn(out), grades));
-  const history = recordGrades(place, cells);
-  replaceFiles(folder, new Map([...history, [name, termCsv(term)]]));
-}
-
-function mayWriteTable(name: string, { folder, file }: RecordPlace): boolean {
-  const { ledgers, written } = readRecords(folder) ?? {};
-  if (!existsSync(join(folder, name))) return name !== RECORDS;
-  if (ledgers?.[file] !== undefined && written?.[name] !== undefined) return true;
-  // After records were given up, only the history next to it shows whose table it is.
-  return name.endsWith('.csv') && historiesIn(folder).includes(file);
-}
-
-function termCsv({ columns, rows, hasFreeDays }: Term): string {
-  const titles = columns.map(({ title, percent }) => `${title} (${percent} %)`);
-  const head = ['name', 'id', ...titles, 'total', 'bonus', ...(hasFreeDays ? ['free late days left'] : []), 'notes'];
-  const lines = rows.map(({ name, id, grades, total, bonus, freeDays }) => {
-    const notes = columns.flatMap(({ title }, nth) =>
-      grades[nth]?.notes.length ? `${title.replace(/^lab/, 'Lab')}: ${grades[nth].notes.join(' ')}` : [],
-    );
-    return [name, id, ...grades.map(gradeCell), total, bonus, ...(hasFreeDays ? [freeDays] : []), notes.join(' ')];
-  });
-  return csvOf([head, ...lines], true);
 }

@@ -64,10 +64,25 @@ const PROGRESS_MS = 5000;
 /** The name of a student's file in the cache. */
 const cacheNameOf = ({ id }: Pick<Submission, 'id'>): string => hashOf(id).slice(0, 32);
 
-/** The report that `gradeClass` last cached for the student in the folder of results `out`, if any. */
-export function cachedReport(out: string, student: Pick<Submission, 'id'>): GradeReport | undefined {
+/**
+ * The report that `gradeClass` last cached for the student in the folder of results `out`, if any. With `task`, only if
+ * it is that task's: a run that was refused or interrupted may have cached a report that does not count.
+ */
+export function cachedReport(out: string, student: Pick<Submission, 'id'>, task?: string): GradeReport | undefined {
   const cached = readCached<Cached>(out, cacheNameOf(student));
-  return cached !== undefined && 'report' in cached ? cached.report : undefined;
+  return cached !== undefined && 'report' in cached && cached.id === (task ?? cached.id) ? cached.report : undefined;
+}
+
+/** What decides a team's report. `version`: the result of `versionOf` for the lab. */
+export function taskOf(
+  { assignment, key, seeds }: Pick<ClassRequest, 'assignment' | 'key' | 'seeds'>,
+  version: string,
+  team: string,
+  handIn: Task['handIn'],
+): Omit<Task, 'testKeys' | 'results' | 'cpuLimit'> {
+  const parts = testedParts(assignment);
+  const official = officialKeyOf(key, seedIdOf(seeds, team));
+  return { id: hashOf([version, parts, handIn, official]), lab: assignment.lab.id, parts, version, handIn, official };
 }
 
 /** How many versions of one submission are tested. */
@@ -88,9 +103,8 @@ const jobsForVersions = (submission: Submission): Job[] =>
 
 /** The results in the order of the submissions; undefined if it was interrupted. Writes only to the cache. */
 export async function gradeClass(request: ClassRequest): Promise<readonly Result[] | undefined> {
-  const { assignment, submissions, key, out, graders, onProgress } = request;
+  const { assignment, submissions, out, graders, onProgress } = request;
   const { lab } = assignment;
-  const parts = testedParts(assignment);
   const failed = new AbortController();
   const signal = AbortSignal.any([request.signal, failed.signal]);
   setMaxListeners(0, signal);
@@ -114,23 +128,22 @@ export async function gradeClass(request: ClassRequest): Promise<readonly Result
     showProgress();
   };
   // The same program with the same seeds is one task.
-  const waiting = new Map<string, { task: Omit<Task, 'testKeys' | 'results' | 'cpuLimit'>; owners: Job[] }>();
+  const waiting = new Map<string, { task: ReturnType<typeof taskOf>; owners: Job[] }>();
   for (const job of jobs) {
     const { found, team } = job;
     if (found.kind !== 'found') {
       conclude(job, found);
       continue;
     }
-    const { handIn } = found;
-    const official = officialKeyOf(key, seedIdOf(request.seeds, team));
-    const id = hashOf([version, parts, handIn, official]);
+    const task = taskOf(request, version, team, found.handIn);
+    const { id } = task;
     const cached = reusable(readCached<Cached>(out, cacheNameOf(job)), id, cpuLimit);
     if (cached !== undefined) {
       reused++;
       conclude(job, cached);
     } else {
       const owners = [...(waiting.get(id)?.owners ?? []), job];
-      waiting.set(id, { task: { id, lab: lab.id, parts, version, handIn, official }, owners });
+      waiting.set(id, { task, owners });
     }
   }
   showProgress();

@@ -35,7 +35,7 @@ test('sheets depend on the key and the student, and a later run loses neither ma
   const { replaced } = await quizIn(root, lab, { key: 'the-key-of-another-course', replace: true });
   expect(replaced).toHaveLength(2);
   expect(contentsOf(folder)['earlier-key-1.html']).toBe(first['key.html']);
-  expect(readFileSync(join(folder, 'marks.csv'), 'utf8')).toContain('ada,"4,5",6,B2\r\nbob,,6,\r\n');
+  expect(readFileSync(join(folder, 'marks.csv'), 'utf8')).toContain('ada;4,5;6;B2\r\nbob;;6;\r\n');
   await expect(quizIn(root, lab, { out: '.' })).rejects.toThrow('contains other files');
 });
 

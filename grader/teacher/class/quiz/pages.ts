@@ -24,6 +24,11 @@ export interface Sheet {
   readonly folder: string;
 }
 
+/** A sheet as JSON data, for the desk. */
+export interface KeptSheet extends Omit<Sheet, 'files' | 'folder'> {
+  readonly files: readonly (readonly [name: string, text: string])[];
+}
+
 /** Where the run that confirms an answer is saved, relative to the key. `nth` counts from 0. */
 export const runPath = ({ student }: Sheet, nth: number): string => `runs/${student.folder}-${nth + 1}.lockstep`;
 
@@ -38,18 +43,29 @@ const DIAGRAM_WIDTH = 860;
 const safe = (text: string): string => escaped(harmless(text));
 const code = (text: string): string => `<code>${safe(text)}</code>`;
 
-export async function quizPage(title: string, sheets: readonly Sheet[], kind: 'sheet' | 'key'): Promise<string> {
-  return `<!doctype html>
+const pageOf = async (title: string, body: string): Promise<string> => `<!doctype html>
 <html lang="en">
 <head>
-${headOf(safe(`${title}: ${kind === 'key' ? 'key to the quiz' : 'quiz'}`), {})}
+${headOf(safe(title), {})}
 <style>${await bundle(new URL('./quiz.css', import.meta.url))}</style>
 </head>
 <body>
-${sheets.map((it) => (kind === 'key' ? answerKeyHtml(title, it) : sheetHtml(title, it))).join('\n')}
+${body}
 </body>
 </html>
 `;
+
+export function quizPage(title: string, sheets: readonly Sheet[], kind: 'sheet' | 'key'): Promise<string> {
+  const pages = sheets.map((it) => (kind === 'key' ? answerKeyHtml(title, it) : sheetHtml(title, it)));
+  return pageOf(`${title}: ${kind === 'key' ? 'key to the quiz' : 'quiz'}`, pages.join('\n'));
+}
+
+/** The key for one question, for the desk. It has no name, and so no command to replay the run. */
+export function questionKeyPage(question: Question, nth: number, sheet: Pick<Sheet, 'files'>): Promise<string> {
+  return pageOf(
+    `Key to question ${nth + 1}`,
+    `<article class="page key alone">${keyHtml(question, nth, sheet)}</article>`,
+  );
 }
 
 function headerHtml(title: string, { student: { name, id }, code: sheet }: Sheet): string {
@@ -84,7 +100,8 @@ function sheetHtml(title: string, sheet: Sheet): string {
   return twoPagesHtml('sheet', headerHtml(title, sheet), lead, sections);
 }
 
-function promptOf(question: Question): string {
+/** HTML, whose only markup is `<code>`. */
+export function promptOf(question: Question): string {
   switch (question.kind) {
     case 'handler':
       return (
@@ -145,7 +162,7 @@ const storageHtml = ({ storage }: EventQuestion): string =>
 /** The function, or as many of its lines around the change as fit into `room` printed lines. */
 function changeHtml(
   { mutation, function: { name, from, to } }: MutationQuestion,
-  { files }: Sheet,
+  { files }: Pick<Sheet, 'files'>,
   room: number,
 ): string {
   const source = linesOf(files.get(mutation.file));
@@ -196,19 +213,23 @@ const withoutComments = (lines: readonly string[]): string[] =>
   linesOf(blankComments(lines.join('\n'))).map((it) => it.replaceAll('\t', '  ').trimEnd());
 
 function answerKeyHtml(title: string, sheet: Sheet): string {
-  const sections = sheet.questions.map((question, nth) => {
-    const command = `npx lockstep replay ${quoted(`${sheet.folder}/${runPath(sheet, nth)}`)}`;
-    const body =
-      question.kind === 'mutation'
-        ? changeHtml(question, sheet, LINES.key) + violationHtml(question, command)
-        : situationHtml(question) + answerHtml(question, command);
-    return sectionHtml(question, nth, body);
-  });
+  const sections = sheet.questions.map((question, nth) =>
+    keyHtml(question, nth, sheet, `npx lockstep replay ${quoted(`${sheet.folder}/${runPath(sheet, nth)}`)}`),
+  );
   const lead = '<b>For the examiner.</b> Accept any wording that has the same values, and count a slip only once.';
   return twoPagesHtml('key', headerHtml(`Key · ${title}`, sheet), lead, sections);
 }
 
-function answerHtml(question: EventQuestion, command: string): string {
+/** `command`: the one that replays the run. */
+function keyHtml(question: Question, nth: number, sheet: Pick<Sheet, 'files'>, command?: string): string {
+  const body =
+    question.kind === 'mutation'
+      ? changeHtml(question, sheet, LINES.key) + violationHtml(question, command)
+      : situationHtml(question) + answerHtml(question, command);
+  return sectionHtml(question, nth, body);
+}
+
+function answerHtml(question: EventQuestion, command: string | undefined): string {
   const effects = question.effects.map((it) => `<div>${code(it)}</div>`).join('');
   const rows =
     question.kind === 'handler'
@@ -222,12 +243,12 @@ function answerHtml(question: EventQuestion, command: string): string {
           Storage: storageHtml(question),
           Marks: '1 for the values or where they come from, and 1 for a sound reason, which you must judge.',
         };
-  const replay = `event #${question.event} in ${code(`${command} --full`)}`;
+  const replay = command ? `event #${question.event} in ${code(`${command} --full`)}` : '';
   const methods = question.functions.map((it) => it.replace(/.*\./, '')).join(', ');
   return `<div class="answer">${rowsHtml({ ...rows, Code: code(shorten(methods, COLUMNS)), Replay: replay })}</div>`;
 }
 
-function violationHtml({ counterexample, otherRules }: MutationQuestion, command: string): string {
+function violationHtml({ counterexample, otherRules }: MutationQuestion, command: string | undefined): string {
   const rows = {
     Rule: safe(counterexample.rule ?? ''),
     Violation: safe(shorten(counterexample.because, 400)),
@@ -236,7 +257,7 @@ function violationHtml({ counterexample, otherRules }: MutationQuestion, command
       .map((it) => `<div>${safe(shorten(it, 220))}</div>`)
       .join(''),
     Marks: '1 for a rule, and 1 for a run that violates it. Other rules and other runs may be right too.',
-    Replay: `the changed program in ${code(command)}`,
+    Replay: command ? `the changed program in ${code(command)}` : '',
   };
   const { drawing, pictures, ...run } = counterexample;
   return `<div class="answer">${rowsHtml(rows)}</div>${counterexampleFigures(run, DIAGRAM_WIDTH)}`;

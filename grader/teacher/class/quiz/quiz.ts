@@ -12,18 +12,27 @@ import { KEY_FILE } from '../../../grading/loader/course-key.ts';
 import { withGiven } from '../../../grading/loader/read-program.ts';
 import { type Content, contentAt, shownFrom } from '../../../student/hand-in/files.ts';
 import { mutationsOf } from '../../check/mutants.ts';
-import type { Assignment } from '../../course/assignments.ts';
+import { MARKS_FILE } from '../gradebook/marks.ts';
 import { defaultCpuLimit, watchCpu } from '../grading/cpu-limit.ts';
 import { hashOf, versionOf } from '../grading/version.ts';
-import { assertSparesInputs, type OpenUploads, openUploads, type UploadOptions, type Where } from '../open-uploads.ts';
+import {
+  assertSparesInputs,
+  destinationOf,
+  foldersToLock,
+  type OpenUploads,
+  openUploads,
+  type UploadOptions,
+  type Where,
+} from '../open-uploads.ts';
 import { keepCopy } from '../records/durable.ts';
+import { keepEvidence } from '../records/evidence.ts';
 import { readRecords, writeRecords } from '../records/store.ts';
 import { replaceFiles } from '../results/own-files.ts';
 import type { Submission } from '../submissions/submission.ts';
 import { teamOf } from '../submissions/team.ts';
 import { makeQuiz, quizJudgeOptions } from './make-quiz.ts';
 import { writeMarksFile } from './marks-file.ts';
-import { quizPage, runPath, type Sheet, transcriptForQuestion } from './pages.ts';
+import { type KeptSheet, quizPage, runPath, type Sheet, transcriptForQuestion } from './pages.ts';
 import type { Question } from './questions.ts';
 import { isFolderFor, optionsFor, rebased, refuseLostSheets } from './quiz-record.ts';
 
@@ -44,20 +53,24 @@ export interface OpenQuiz extends OpenUploads, Pick<QuizOptions, 'replace'> {
   readonly fromCourse: string;
 }
 
+/** The quiz's name and folder, and what to lock in order to write it. Throws a UsageError. */
+export function quizDestinationOf(lab: Manifest, { out, round = 1, ...options }: QuizOptions, where: Where) {
+  const ofClass = destinationOf(lab, options, where);
+  const name = `quiz ${ofClass.assignment.name}${round === 1 ? '' : ` round ${round}`}`;
+  const folder = resolve(where.cwd, out ?? join(dirname(ofClass.out), name.replaceAll(' ', '-')));
+  return { name, folder, locked: [...foldersToLock(ofClass), folder] };
+}
+
 /** Finds the programs as `class` last did, with the same roster, batches and adjustments. Throws a UsageError. */
 export async function openQuiz(
   lab: Manifest,
-  { out, round = 1, replace, ...options }: QuizOptions,
+  { out, round, replace, ...options }: QuizOptions,
   where: Where,
 ): Promise<OpenQuiz> {
   const { cwd } = where;
-  const nameAndFolder = (results: string, assignment: Assignment) => {
-    const name = `quiz ${assignment.name}${round === 1 ? '' : ` round ${round}`}`;
-    return { name, folder: resolve(cwd, out ?? join(dirname(results), name.replaceAll(' ', '-'))) };
-  };
+  const { name, folder } = quizDestinationOf(lab, { ...options, out, round }, where);
   const typed = options.add ? undefined : resolve(cwd, options.submissions);
-  const opened = await openUploads(lab, options, where, (results, assignment) => {
-    const { folder } = nameAndFolder(results, assignment);
+  const opened = await openUploads(lab, options, where, (results) => {
     const earlier = optionsFor(folder, results, typed);
     if (options.add && !earlier.batches?.length)
       throw new UsageError(
@@ -66,7 +79,6 @@ export async function openQuiz(
       );
     return earlier;
   });
-  const { name, folder } = nameAndFolder(opened.out, opened.assignment);
   assertSparesInputs(opened.inputs, folder, ['sheets', 'runs'], cwd);
   if (!isFolderFor(name, folder))
     throw new UsageError(`${shownFrom(cwd, folder)} contains other files. Choose a new or empty folder with --out.`);
@@ -133,15 +145,26 @@ export async function writeQuiz(request: QuizRequest): Promise<Quiz | undefined>
   const answers = contentAt(folder, 'key.html');
   if (answers !== undefined && outdated.length > 0 && answers.toString() !== files.get('key.html'))
     keepCopy(folder, (nth) => `earlier-key-${nth}.html`, answers);
-  const after = { name, codes, key, options: rebased(request.remembered, request.out, folder) };
+  const kept = sheets.map(({ student: { name, id, folder: file }, files, questions, code }) =>
+    keepEvidence<KeptSheet>(folder, { student: { name, id, folder: file }, files: [...files], questions, code }),
+  );
+  const without = skipped.flatMap(({ student: { name, id, folder: file, isEnrolled }, why }) =>
+    isEnrolled ? { name, id, folder: file, why } : [],
+  );
+  const options = rebased(request.remembered, request.out, folder);
+  const after = { name, codes, key, options, sheets: kept, skipped: without };
+  // The marks come first, so that those for an old sheet are never taken for a new one's, even after a crash.
+  const enrolled = submissions.filter(({ isEnrolled }) => isEnrolled);
+  writeMarksFile(
+    join(folder, MARKS_FILE),
+    enrolled,
+    sheets,
+    outdated.map(([id]) => id),
+  );
+  // Until the old codes are forgotten, a run that resumes still knows which sheets were replaced.
   writeRecords(folder, { quiz: { ...after, codes: [...outdated, ...codes] } });
   replaceFiles(folder, files, { removes: isForOneStudent, keeps: isForOneStudent });
   writeRecords(folder, { quiz: after });
-  writeMarksFile(
-    join(folder, 'marks.csv'),
-    submissions.filter(({ isEnrolled }) => isEnrolled),
-    sheets,
-  );
   return { sheets, skipped, replaced };
 }
 

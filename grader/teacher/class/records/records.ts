@@ -1,14 +1,16 @@
 /** What the records of a folder contain. Before you change a shape, see `VERSION` in `format.ts`. */
 import type { NodeId } from '#contract';
 import type { Flaw } from '../../../grading/course/playground.ts';
+import type { RubricItem } from '../../../web/desk/api.ts';
 import type { NodeNumbers } from '../../../web/exam/renaming.ts';
 import type { Time } from '../../course/time.ts';
 import type { Cell } from '../csv.ts';
 import type { When } from '../gradebook/adjustments.ts';
 import type { ByHand, Grade, Work } from '../gradebook/grade.ts';
 import type { Seeds } from '../grading/seeds.ts';
+import type { Concern } from '../results/result.ts';
 import type { Points } from '../results/tables.ts';
-import type { Mark, Member } from '../roster/roster.ts';
+import type { Mark, Member, Sheet } from '../roster/roster.ts';
 import type { Source } from '../submissions/batch.ts';
 
 /** JSON data. A folder has only the parts that its commands have written. */
@@ -25,6 +27,8 @@ export interface Records {
   readonly revisions?: Readonly<Record<string, number>> | undefined;
   readonly quiz?: QuizRecord | undefined;
   readonly exam?: ExamRecord | undefined;
+  /** In the folder of a quiz or an exam: by the id of a question, if the examiner has changed its rubric. */
+  readonly rubrics?: Readonly<Record<string, readonly RubricItem[]>> | undefined;
   readonly written?: Written | undefined;
 }
 
@@ -64,14 +68,45 @@ export interface Grading extends Remembered, Seeds {
   readonly before?: Points | undefined;
 }
 
-/** Each student's work, from which `gradebook` works the grades out again. */
+/** Each student's work, from which `gradebook` works the grades out again. Version 1.0 saved no optional field. */
 export interface Saved {
   readonly lab: string;
   readonly parts: readonly string[] | undefined;
   /** See `Roster`. */
   readonly hasTermIds: boolean;
-  /** `told`: the result of `gradeHash` for the grade in the student's feedback and in the exports. */
-  readonly students: readonly { readonly work: Work; readonly told: string }[];
+  readonly students: readonly SavedStudent[];
+  /** The hash of a `ClassReview`; see `evidence.ts`. */
+  readonly review?: string | undefined;
+  /** The entries that could not be read as uploads. */
+  readonly skipped?: readonly string[] | undefined;
+  /** The names of those whose feedback is not in the platform's archive, if there is one. */
+  readonly unreturned?: readonly string[] | undefined;
+  /** Where the grades are to be imported. */
+  readonly platform?: Sheet['platform'] | undefined;
+  readonly options?: RunOptions | undefined;
+}
+
+export interface SavedStudent {
+  readonly work: Work;
+  /** The result of `gradeHash` for the grade in the student's feedback and in the exports. */
+  readonly told: string;
+  /** The hash of a `GradedProgram`. */
+  readonly program?: string | undefined;
+  /** The value of the student's adjustment of the kind `upload`, as `class` last read it. */
+  readonly claim?: string | undefined;
+  /** The kinds of those in `StudentReview`. */
+  readonly concerns?: readonly Concern['kind'][] | undefined;
+  /** See `Entry.keys`. */
+  readonly canvasKeys?: readonly string[] | undefined;
+}
+
+/** The options of the last run of `class` that a later run does not remember. The desk passes them again. */
+export interface RunOptions {
+  /** Relative to the results. */
+  readonly earlier?: readonly string[] | undefined;
+  readonly released?: readonly string[] | undefined;
+  readonly cpuLimit?: number | undefined;
+  readonly fullFeedback?: boolean | undefined;
 }
 
 export interface ExportedRow {
@@ -114,6 +149,10 @@ export interface QuizRecord {
   readonly key?: string;
   /** Paths are relative to the quiz's folder. */
   readonly options?: Remembered;
+  /** The hashes of the current `KeptSheet`s, in the order in which they are printed. */
+  readonly sheets?: readonly string[];
+  /** The students on the roster who have no sheet. `folder`: see `Submission`. */
+  readonly skipped?: readonly (Pick<Member, 'name' | 'id'> & { readonly folder: string; readonly why: string })[];
 }
 
 /** An exam as it was set, and what has been marked. Paths are relative to its folder. */
@@ -129,6 +168,8 @@ export interface ExamRecord {
   /** Oldest first. */
   readonly batches: readonly ExamBatch[];
   readonly marked: readonly MarkedRow[];
+  /** The hashes of the `ExamAnswers` of each marking that found something new. The last one counts. */
+  readonly answers?: readonly string[] | undefined;
 }
 
 export interface RecordedFlaw extends Pick<Flaw, 'variant' | 'flaw' | 'guarantee' | 'cause'> {

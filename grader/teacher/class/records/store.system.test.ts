@@ -4,7 +4,7 @@
  */
 import '../quiz/fake-quiz.fixture.ts';
 import { rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
 import { filesIn, restore, snapshotOf } from '#dev/disk';
 import { failingEveryWrite } from '#dev/failing-writes';
@@ -23,7 +23,7 @@ import {
   runAll,
   runAllAndEdit,
 } from './faults.fixture.ts';
-import { RECORDS, recoverRecords } from './store.ts';
+import { RECORDS, readRecords, recoverRecords } from './store.ts';
 
 // The pages would take most of the time.
 vi.mock(import('../../../web/report/html.ts'), () => ({ renderHtml: async ({ points }) => `${points} points` }));
@@ -73,7 +73,11 @@ describe('after damage to a file', () => {
     const grades = () => folders.map((it) => gradesIn(join(root, it)));
     const recorded = grades();
 
-    for (const path of [...filesIn(start).keys()].filter((it) => it.startsWith('results/'))) {
+    // No grade rests any longer on the evidence of the first run, so no command would write it again.
+    const records = folders.map((it) => JSON.stringify(readRecords(join(root, it)))).join();
+    const isSuperseded = (path: string) => path.includes('/evidence/') && !records.includes(basename(path, '.json'));
+
+    for (const path of [...filesIn(start).keys()].filter((it) => it.startsWith('results/') && !isSuperseded(it))) {
       restore(root, start);
       damage(join(root, path));
       const refusal = await runAll(root).catch((error: Error) => error);

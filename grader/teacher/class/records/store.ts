@@ -24,7 +24,9 @@ export const SPARE = `${KEPT}/${RECORDS}`;
  * missing. Writes nothing.
  */
 export function readRecords(folder: string): Records | undefined {
-  const { records, problems, isComplete } = inspect(folder);
+  const inspection = snapshot?.get(folder) ?? inspect(folder);
+  snapshot?.set(folder, inspection);
+  const { records, problems, isComplete } = inspection;
   if (problems.length === 0) return records;
   const advice = isComplete
     ? 'The spare copy is intact, so nothing is lost. Restore it with this command, and then try again:'
@@ -39,6 +41,23 @@ export function readRecords(folder: string): Records | undefined {
       `  npx lockstep gradebook --recover ${quoted(folder)}`,
     ].join('\n'),
   );
+}
+
+/** By folder, while `withSnapshot` runs. */
+let snapshot: Map<string, Inspection> | undefined;
+
+/**
+ * Calls `read`, which must be synchronous and write nothing, and reads each folder's records only once meanwhile. So a
+ * reader without the lock sees one version of them, even if a command is replacing it.
+ */
+export function withSnapshot<T>(read: () => T): T {
+  const outer = snapshot;
+  snapshot = outer ?? new Map();
+  try {
+    return read();
+  } finally {
+    snapshot = outer;
+  }
 }
 
 /** Replaces these parts, all at once and durably. Throws an `Unwritten`, or as `readRecords` does. */
@@ -79,8 +98,10 @@ interface Inspection {
 }
 
 function inspect(folder: string): Inspection {
-  const original = copyAt(folder, RECORDS);
+  // In the reverse order of `store`, so that a reader without the lock never finds the spare copy ahead.
+  const hadAny = hadRecords(folder);
   const spare = copyAt(folder, SPARE);
+  const original = copyAt(folder, RECORDS);
   if (typeof original === 'object') {
     if (typeof spare !== 'object' || !isBehind(original, spare))
       return { records: original, isComplete: true, problems: [] };
@@ -94,7 +115,7 @@ function inspect(folder: string): Inspection {
   if (original === 'missing' && spare === 'missing') {
     const old = readOldRecords(folder);
     if (old !== undefined) return { ...old, isComplete: old.problems.length === 0 };
-    if (!hadRecords(folder)) return { records: undefined, isComplete: true, problems: [] };
+    if (!hadAny) return { records: undefined, isComplete: true, problems: [] };
   }
   return { records: undefined, isComplete: false, problems };
 }

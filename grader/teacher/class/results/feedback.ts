@@ -58,6 +58,18 @@ const withheldWords = (lab: Manifest): string =>
   'You will get the report once all deadlines and extensions have passed, because it reveals secret seeds. ' +
   `Until then, \`npx lockstep grade ${shortLab(lab.id)} --full\` runs the tests with the public seeds.`;
 
+export const plainText = (paragraphs: readonly string[]): string =>
+  paragraphs.map((it) => `${hang('', it, plainPage.width).join('\n')}\n\n`).join('');
+
+/** Feedback that has no report. All arguments are plain text. */
+export async function plainFeedback(title: string, paragraphs: readonly string[]): Promise<Files> {
+  const body = `<main><h1>${escaped(title)}</h1>${paragraphs.map((it) => `<p>${escaped(it)}</p>`).join('')}</main>`;
+  return new Map([
+    ['feedback.txt', plainText([title, ...paragraphs])],
+    ['feedback.html', withoutFont(await staticPage(title, body))],
+  ]);
+}
+
 /** `report`: undefined if the tests did not run, or if it is withheld. `program`: the one that was graded. */
 export async function feedbackOf(
   lab: Manifest,
@@ -75,19 +87,8 @@ export async function feedbackOf(
     if (kind === 'slow') return 'Your program took too long to grade. Look for work that it repeats in every handler.';
     return kind === 'refused' || kind === 'choice' || kind === 'ignored' ? text : [];
   });
-  const asPlainText = (paragraphs: readonly string[]) =>
-    paragraphs.map((it) => `${hang('', it, plainPage.width).join('\n')}\n\n`).join('');
-  const asHtml = (paragraphs: readonly string[]) => paragraphs.map((it) => `<p>${escaped(it)}</p>`).join('');
-  if (report === undefined) {
-    const words = [...grade, ...remarks, ...(result.score === undefined ? [] : [withheldWords(lab)])];
-    return new Map([
-      ['feedback.txt', asPlainText([title, ...words])],
-      [
-        'feedback.html',
-        withoutFont(await staticPage(title, `<main><h1>${escaped(title)}</h1>${asHtml(words)}</main>`)),
-      ],
-    ]);
-  }
+  if (report === undefined)
+    return plainFeedback(title, [...grade, ...remarks, ...(result.score === undefined ? [] : [withheldWords(lab)])]);
   const transcripts = savedRunsOf(report).flatMap(({ transcript }) => transcript ?? []);
   if (transcripts.length > 0)
     remarks.push(
@@ -107,7 +108,7 @@ export async function feedbackOf(
       ...result.concerns.filter(({ kind }) => kind === 'choice' || kind === 'ignored').map(({ text }) => text),
     ],
   });
-  const lead = asPlainText([`${title}.`, ...grade, ...remarks]);
+  const lead = plainText([`${title}.`, ...grade, ...remarks]);
   const text = renderText(report, { ...plainPage, files, runsFolder: RUNS, linesAdded: lead.split('\n').length });
   return new Map<string, Content>([
     ['feedback.txt', lead + text],
@@ -174,6 +175,27 @@ export function uploadEntries(out: string, platform: Platform, results: readonly
   const isByHand = ({ group, concerns }: Result) =>
     group === undefined && concerns.some(({ kind }) => kind === 'byHand');
   const returned = results.flatMap((result) => (isByHand(result) ? [] : (result.returned ?? [])));
+  return returnedEntries(out, platform, returned);
+}
+
+/** The names of the students with an upload whom that archive cannot reach, as when they sent their work by email. */
+export function unreturnedAmong(results: readonly Result[]): string[] {
+  const teams = new Set(results.flatMap(({ team, returned }) => (returned ? team : [])));
+  const others = results.filter(
+    ({ team, isEnrolled, upload }) => isEnrolled && upload !== undefined && !teams.has(team),
+  );
+  return teams.size === 0 ? [] : others.map(({ name }) => name);
+}
+
+export const unreturnedWords = (names: readonly string[]): string =>
+  `The archive lacks the feedback for ${names.join('; ')}. Send that from feedback/ yourself`;
+
+/** The same for these folders of feedback. See `Submission.returned`. */
+export function returnedEntries(
+  out: string,
+  platform: Platform,
+  returned: readonly NonNullable<Result['returned']>[],
+): ZipEntry[] {
   return returned.flatMap(({ folder, name }): ZipEntry[] => {
     const read = (path: string) => readFileSync(join(out, FEEDBACK, folder, path));
     const text = async () => read('feedback.txt');

@@ -1,6 +1,5 @@
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { harmless } from '../../../engine/trace/text.ts';
 import { UsageError } from '../../../grading/course/errors.ts';
 import type { Manifest } from '../../../grading/course/manifest.ts';
 import { KEY_FILE } from '../../../grading/loader/course-key.ts';
@@ -14,7 +13,7 @@ import { newSeeds, type Seeds } from '../grading/seeds.ts';
 import { hashOf } from '../grading/version.ts';
 import type { Grading, Remembered } from '../records/records.ts';
 import { RECORDS, readRecords, writeRecords } from '../records/store.ts';
-import type { Stray } from '../submissions/batch.ts';
+import { type Stray, skippedIn } from '../submissions/batch.ts';
 import type { Platform } from '../submissions/layouts.ts';
 import { FEEDBACK, uploadEntries } from './feedback.ts';
 import { isUnused, removeDrafts, replaceFiles } from './own-files.ts';
@@ -104,7 +103,7 @@ export interface ClassResults {
 /** Also removes the partly written files that an earlier run left behind. */
 export async function writeResults(out: string, all: ClassResults): Promise<void> {
   const { lab, platform, results, accounts, others } = all;
-  const strays = all.strays.flatMap(({ label, kind }) => (kind === 'routine' ? [] : harmless(label)));
+  const strays = skippedIn(all.strays);
   removeDrafts(out);
   const aside = [
     "Skipped: not a student's folder, zip or tar archive. If a student sent one of these, put it in a folder:",

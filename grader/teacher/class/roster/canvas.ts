@@ -5,12 +5,12 @@ import type { Assignment } from '../../course/assignments.ts';
 import { type Cell, csvOf, numberIn, type Table } from '../csv.ts';
 import { labColumnOf, partPattern, type Roster, type Sheet } from './roster.ts';
 
-const KEYS = ['Student', 'ID', 'SIS User ID', 'SIS Login ID', 'Section'];
+export const CANVAS_KEYS = ['Student', 'ID', 'SIS User ID', 'SIS Login ID', 'Section'];
 
 /** Undefined if the table is something else. A column "Group" may be added by hand. Throws a UsageError. */
 export function canvasRoster(table: Table, assignment: Assignment): Roster | undefined {
   const { shown, head, rows } = table;
-  const [name = -1, id = -1, sis = -1, login = -1, section = -1] = KEYS.map((it) => head.indexOf(it));
+  const [name = -1, id = -1, sis = -1, login = -1, section = -1] = CANVAS_KEYS.map((it) => head.indexOf(it));
   const last = head.indexOf('LastName');
   const first = head.indexOf('FirstName');
   if (id < 0 || section < 0 || Math.max(name, last) < 0) return undefined;
@@ -66,7 +66,7 @@ export function canvasSheet(
     isDownloaded: false,
     csvOf: (rows) =>
       csvOf([
-        withBonus([...KEYS, title], bonusTitle),
+        withBonus([...CANVAS_KEYS, title], bonusTitle),
         withBonus([...canvasKeys('Points Possible', ''), maximum], 0),
         ...rows.map(({ keys, grade = 'EX', bonus }) => withBonus([...keys, grade], bonus)),
       ]),

@@ -23,15 +23,18 @@ export function moodleSheet(head: readonly string[] = HEAD, maximum = 100): Shee
       csvOf([
         head,
         ...rows.map(({ keys, grade = '', comment }) =>
-          // PHP treats a backslash before a quote as an escape.
-          [...keys, String(grade), '', asHtml(comment)].slice(0, head.length).map((it) => it.replaceAll('\\', '')),
+          [...keys.map(withoutBackslashes), String(grade), '', asMoodleComment(comment)].slice(0, head.length),
         ),
       ]),
   };
 }
 
+/** PHP treats a backslash before a quote as an escape. */
+const withoutBackslashes = (text: string): string => text.replaceAll('\\', '');
+
 /** Moodle imports a comment as HTML, and exports it without its tags. */
-const asHtml = (text: string): string => text.replaceAll('&', '&amp;').replaceAll('<', '&lt;');
+export const asMoodleComment = (text: string): string =>
+  withoutBackslashes(text).replaceAll('&', '&amp;').replaceAll('<', '&lt;');
 const asText = (html = ''): string => html.replaceAll('&lt;', '<').replaceAll('&gt;', '>').replaceAll('&amp;', '&');
 
 const isTime = (cell: string): boolean => /^'?-$|^.{0,40}\d{4}.{0,40}\d[:.h]\d\d\D{0,12}$/.test(cell);

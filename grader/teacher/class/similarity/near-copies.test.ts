@@ -8,6 +8,7 @@ import { readProgram } from '../../../grading/loader/read-program.ts';
 import { underFolder } from '../../../student/hand-in/files.ts';
 import { runClass } from '../class.ts';
 import { openClass } from '../open-class.ts';
+import { claimFolder } from '../results/folder.ts';
 
 test("near-copies are in review.txt, and in nobody's feedback", async () => {
   const lab = loadManifest('00-warm-up');
@@ -20,8 +21,7 @@ test("near-copies are in review.txt, and in nobody's feedback", async () => {
   const opened = await openClass(lab, { submissions: 'class' }, { root, cwd: root });
   await runClass({
     ...opened,
-    key: 'key',
-    seeds: { sameSeeds: true },
+    ...claimFolder(opened.out, 'out', opened.assignment, 'key', () => ''),
     now: new Date('2100-01-01'),
     graders: { capacity: 1, grade: async () => ({ ...outcome, results: [] }), close: async () => {} },
     signal: new AbortController().signal,

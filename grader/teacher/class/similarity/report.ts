@@ -15,15 +15,22 @@ const percent = (share: number): string => `${Math.round(100 * share)} %`;
 const describeSource = ({ source, file }: Match): string =>
   file === undefined ? source.name : `${source.name} (${file})`;
 
+/** A sentence for the match's author, and one for its source, who needs it only if they are a classmate. */
+export const sentencesOn = (it: Match, isInClass: boolean): [ofAuthor: string, ofSource: string] => [
+  `Contains ${percent(it.share)} of ${isInClass ? 'the program by ' : ''}${describeSource(it)}.`,
+  `${percent(it.share)} of ${it.file ?? 'it'} is in the program by ${it.author.name}.`,
+];
+
 /** Sentences for review.txt, for each author with a near-copy. */
 export function nearCopies({ pairs, published, earlier }: Similarity): Map<Program, string[]> {
   const all = new Map<Program, string[]>();
   const add = (author: Program, sentence: string) => addTo(all, author, sentence);
   for (const it of [...published, ...earlier].filter(({ isNearCopy }) => isNearCopy))
-    add(it.author, `Contains ${percent(it.share)} of ${describeSource(it)}.`);
+    add(it.author, sentencesOn(it, false)[0]);
   for (const it of pairs.filter(({ isNearCopy }) => isNearCopy)) {
-    add(it.author, `Contains ${percent(it.share)} of the program by ${describeSource(it)}.`);
-    add(it.source, `${percent(it.share)} of ${it.file ?? 'it'} is in the program by ${it.author.name}.`);
+    const [ofAuthor, ofSource] = sentencesOn(it, true);
+    add(it.author, ofAuthor);
+    add(it.source, ofSource);
   }
   for (const sentences of all.values()) {
     const more = sentences.splice(SENTENCES_MAX).length;

@@ -2,6 +2,7 @@
 import { statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { groupBy } from '../../../engine/base/groups.ts';
+import { harmless } from '../../../engine/trace/text.ts';
 import { UsageError } from '../../../grading/course/errors.ts';
 import type { Manifest } from '../../../grading/course/manifest.ts';
 import { ARCHIVE, type Entry, inNaturalOrder, limits, withNfcPath } from '../../../grading/work/entries.ts';
@@ -36,6 +37,10 @@ export interface Stray {
   readonly label: string;
   readonly kind: 'work' | 'other' | 'routine';
 }
+
+/** The labels of those that a teacher should know about. */
+export const skippedIn = (strays: readonly Stray[]): string[] =>
+  strays.flatMap(({ label, kind }) => (kind === 'routine' ? [] : harmless(label)));
 
 export interface Batch extends Source {
   readonly platform: Platform;

@@ -55,7 +55,7 @@ export async function collect(sources: readonly Source[], options: CollectOption
   }
   const strays = batches.flatMap((it) => it.strays);
   const roster = rosterFor?.(attempts);
-  const matching = { strays, members: roster?.members, owners: roster && ownersOn(roster, attempts) };
+  const matching = { strays, ...(roster && ownersOn(roster, attempts)) };
   const matched = submissionsOf(attempts, matching);
   const claims = claimsOf?.(matched);
   const submissions = claims?.size ? submissionsOf(attempts, { ...matching, claims }) : matched;

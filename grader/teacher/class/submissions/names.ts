@@ -24,7 +24,7 @@ export function hasSameLetters(one: string, other: string): boolean {
 /** Moodle may also leave out a middle name. */
 export function resembles(one: string, other: string): boolean {
   const words = paddedWords(one).split(' ');
-  return hasSameLetters(one, other) || words.some((it) => it.length > 1 && mentions(other, it));
+  return hasSameLetters(one, other) || [one, ...words].some((it) => it.length > 1 && mentions(other, it));
 }
 
 /** What precedes the @ in an email address. Any other id is returned as it is. */
@@ -33,8 +33,14 @@ export const loginOf = (id: string): string => id.replace(/@[^@]*$/, '');
 /** The student's ids and logins. */
 export const handlesOf = ({ id, aliases }: Member): string[] => [id, ...aliases].flatMap((it) => [it, loginOf(it)]);
 
+/** Canvas has "Lovelace, Ada" for someone who writes "Ada Lovelace". */
+export function ownNamesOf({ name }: Member): string[] {
+  const [, last, first] = /^([^,]+), ([^,]+)$/.exec(name) ?? [];
+  return last === undefined ? [name] : [name, `${first} ${last}`];
+}
+
 /** The student's name, and their group's. */
-export const fullNamesOf = ({ name, group }: Member): string[] => (group === undefined ? [name] : [name, group]);
+export const fullNamesOf = (member: Member): string[] => ownNamesOf(member).concat(member.group ?? []);
 
 /** Everything that a student's folder may be named after. */
 export const allNamesOf = (member: Member): string[] => [...handlesOf(member), ...fullNamesOf(member)];

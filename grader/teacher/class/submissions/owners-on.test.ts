@@ -141,7 +141,7 @@ describe('in a class with groups', () => {
   ])('the uploads to %s from %j belong to %s', (platform, names, expected) => {
     const uploaders = names.map((it) => it.split(':')).map(([name = '', id]) => uploader(name, id));
     const roster = rosterOf(members, platform === 'canvas' || platform === 'moodle' ? platform : undefined);
-    const owners = ownersOn(roster, [attemptOf(platform, uploaders)]);
+    const { owners } = ownersOn(roster, [attemptOf(platform, uploaders)]);
     expect(uploaders.map((it) => summaryOf(owners(it, platform))).join(' ')).toBe(expected);
   });
 
@@ -149,7 +149,7 @@ describe('in a class with groups', () => {
     const ann = uploader('Ann Lee', '11');
     const group = uploader('R&D  one');
     const ownerOf = (platform: Platform, it: Uploader, ...others: Attempt[]) =>
-      summaryOf(ownersOn(rosterOf(members, 'moodle'), [attemptOf(platform, [it]), ...others])(it, platform));
+      summaryOf(ownersOn(rosterOf(members, 'moodle'), [attemptOf(platform, [it]), ...others]).owners(it, platform));
     expect(ownerOf('moodle', ann, attemptOf('folders', [group]))).toBe('1');
     expect(ownerOf('folders', ann)).toBe('1');
     expect(ownerOf('folders', group)).toBe('1,2');
@@ -170,4 +170,23 @@ test.each<[Platform, string, RegExp]>([
       ),
     ]),
   ).toThrow(advice);
+});
+
+test('it makes no difference whether the roster has "Ada Lovelace" or "Lovelace, Ada"', () => {
+  const names = ['Ada Lovelace', 'Bob Stone', 'Li Wei', 'Li Wei'];
+  const folders = names.flatMap((name) => [name, `${name} 1234560`, `1234561_${name}`, `lab ${name}`]);
+  const ownersWith = (reversed: number) => {
+    const written = names.map((name, nth) => (reversed & (1 << nth) ? name.replace(/(.+) (.+)/, '$2, $1') : name));
+    const roster = rosterOf(written.map((name, nth) => member(`123456${nth}`, name)));
+    return folders.map((name) => summaryOf(ownershipOn(roster, 'folders', [uploader(name)])(uploader(name))));
+  };
+  for (let reversed = 1; reversed < 2 ** names.length; reversed++) expect(ownersWith(reversed)).toEqual(ownersWith(0));
+});
+
+test('if Moodle has a folder for each student, nobody has a group, not even those without an upload', () => {
+  const named = [member('a', '李 明', { platformId: '1', group: 'Team' }), member('b', 'Bob', { group: 'Team' })];
+  const upload = uploader('Team-李 明', '1');
+  const { owners, members } = ownersOn(rosterOf(named, 'moodle'), [attemptOf('moodle', [upload])]);
+  expect(summaryOf(owners(upload, 'moodle'))).toBe('a');
+  expect(members.map(({ group }) => group)).toEqual([undefined, undefined]);
 });

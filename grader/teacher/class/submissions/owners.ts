@@ -13,6 +13,7 @@ import {
   hasSameLetters,
   loginOf,
   mentions,
+  ownNamesOf,
   paddedWords,
   type Reading,
   readingsOf,
@@ -29,8 +30,11 @@ export type Ownership =
 
 export type Owners = (uploader: Uploader, platform: Platform) => Ownership;
 
-/** Throws a UsageError if the roster seems to belong to another class or assignment. */
-export function ownersOn(roster: Roster, attempts: readonly Attempt[]): Owners {
+/**
+ * `members`: those of the roster, without their groups if the export shows that they did not hand in as groups. Throws
+ * a UsageError if the roster seems to belong to another class or assignment.
+ */
+export function ownersOn(roster: Roster, attempts: readonly Attempt[]): { owners: Owners; members: readonly Member[] } {
   const all = attempts.flatMap(({ platform, parts }) => parts[0].upload.students.map((it) => ({ ...it, platform })));
   const platforms = [...new Set(all.map(({ platform }) => platform))];
   const uploadersOn = (platform: Platform) => all.filter((it) => it.platform === platform);
@@ -38,7 +42,7 @@ export function ownersOn(roster: Roster, attempts: readonly Attempt[]): Owners {
   const matchers = new Map(platforms.map((it) => [it, ownershipOn(grouped, it, uploadersOn(it))]));
   const owners: Owners = (uploader, platform) => matchers.get(platform)?.(uploader) ?? NOBODY;
   const unknown = all.filter((it) => owners(it, it.platform).kind === 'unknown');
-  if (unknown.length <= all.length / 2) return owners;
+  if (unknown.length <= all.length / 2) return { owners, members: grouped.members };
   const layout = unknown[0]?.platform === 'canvas' ? ' If they are not from Canvas, add --layout folders.' : '';
   throw new UsageError(
     `${unknown.length} of the ${all.length} uploads belong to nobody in ${roster.shown}, such as ` +
@@ -226,7 +230,7 @@ const CONVENTION_MIN = 3;
 
 /** "2" can be one student's id and another's group. If all folders are named in one of these ways, that settles it. */
 function exactIndexOf(members: readonly Member[], uploaders: readonly Uploader[]): (stem: string) => Member[] {
-  const kinds = [handlesOf, ({ name }: Member) => [name], ({ group = '' }: Member) => [group]];
+  const kinds = [handlesOf, ownNamesOf, ({ group = '' }: Member) => [group]];
   const ways = kinds.map((namesOf) => lookupBy(members, namesOf, [(it) => it.normalize('NFC')]));
   const fitting = uploaders
     .map(({ name }) => ways.filter((way) => readingsOf(name).some(({ stem }) => way(stem).length > 0)))
@@ -241,7 +245,9 @@ function byIdInName(members: readonly Member[], uploaders: readonly Uploader[]):
   const ids = members.flatMap((member) => idsOf(member).map((id) => ({ member, words: paddedWords(id) })));
   // A short id could be part of anything: "lab 1", "try 2".
   const long = ids.filter(({ words }) => words.trim().length > 3);
-  const names = members.map((member) => ({ member, words: paddedWords(member.name) })).filter((it) => it.words !== ' ');
+  const names = members
+    .flatMap((member) => ownNamesOf(member).map((it) => ({ member, words: paddedWords(it) })))
+    .filter((it) => it.words !== ' ');
   const hitsIn = (name: string, among: typeof ids) => {
     const whole = paddedWords(name);
     const stem = paddedWords(readingsOf(name).at(-1)?.stem ?? name);
@@ -267,7 +273,8 @@ function byIdInName(members: readonly Member[], uploaders: readonly Uploader[]):
     };
     if (!hits.some(isSupported)) return { found: [...hits, ...named].map(({ member }) => member), doubt: doubts.part };
     // A namesake is no rival, but somebody else's name next to the id is.
-    const rivals = named.filter(({ words }) => !hits.some(({ member }) => paddedWords(member.name).includes(words)));
+    const spellings = hits.flatMap(({ member }) => ownNamesOf(member).map(paddedWords));
+    const rivals = named.filter(({ words }) => !spellings.some((it) => it.includes(words)));
     const found = [...hits, ...rivals].map(({ member }) => member);
     const own = found.flatMap(allNamesOf).filter((it) => mentions(name, it));
     return { found, reading: readingsOf(name).findLast(({ stem }) => own.every((it) => mentions(stem, it))) };

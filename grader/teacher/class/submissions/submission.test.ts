@@ -165,7 +165,8 @@ describe('an upload without a certain owner', () => {
         closest ? { id, closest, unclaimed } : [],
       );
     expect(closestWith()).toEqual([{ id: 'adaline', closest: ['adeline'], unclaimed: ['adeline', 'eve'] }]);
-    expect(closestWith(attempt('adaline'))).toEqual([]);
+    // It may be a second upload, so it is still offered to her, but she does not wait for it.
+    expect(closestWith(attempt('adaline'))).toEqual([{ id: 'adaline', closest: ['adeline'], unclaimed: undefined }]);
   });
 
   test("could be any missing student's, unless the platform rules that out", () => {

@@ -92,6 +92,8 @@ export function submissionsOf(attempts: readonly ReadAttempt[], options: Options
     const { member, own, claimed } = owner;
     const isEnrolled = owner.enrolment === 'roster';
     const alike = all.filter((it, nth) => it !== owner && stems[nth] === stems[place] && [it, owner].some(isFolder));
+    const unclaimed = suggestions.pathsFor(member);
+    const closest = unclaimed.filter((path) => suggestions.closestTo(path).includes(member));
     const student = {
       ...member,
       name: harmless(member.name).trim(),
@@ -102,6 +104,7 @@ export function submissionsOf(attempts: readonly ReadAttempt[], options: Options
       folder: folders.get(owner) ?? takeFileName(member, taken),
       guesses: guessesOf(owner),
       unconfirmed: owner.unconfirmed,
+      ...(closest.length > 0 && { closest }),
     };
     const chosen = claimed ? chooseClaimed(claimed, own) : chooseAttempt(own, member.group);
     if (chosen === undefined) {
@@ -110,9 +113,7 @@ export function submissionsOf(attempts: readonly ReadAttempt[], options: Options
         ? `If ${paths} is theirs, confirm that with an adjustment of the kind "upload".`
         : 'Nothing was handed in.';
       const found = { kind: 'missing', why } as const;
-      const unclaimed = suggestions.pathsFor(member);
-      const closest = unclaimed.filter((path) => suggestions.closestTo(path).includes(member));
-      const doubts = { ...(unclaimed.length > 0 && { unclaimed }), ...(closest.length > 0 && { closest }) };
+      const doubts = unclaimed.length === 0 ? {} : { unclaimed };
       return { ...student, ...doubts, team: teamOf([member.id]), returned: undefined, found };
     }
     const { attempt, found, versions, contenders } = chosen;
@@ -131,7 +132,7 @@ export function submissionsOf(attempts: readonly ReadAttempt[], options: Options
     answered.add(name ?? '');
     const keys = students.length === 1 && isEnrolled ? upload?.students[0]?.keys : undefined;
     const used = labelsOf(contenders);
-    const closest = owner.enrolment === 'maybe' ? suggestions.closestTo(harmless(attempt.label)) : [];
+    const namesakes = owner.enrolment === 'maybe' ? suggestions.closestTo(harmless(attempt.label)) : [];
     return {
       ...student,
       ...timingOf(chosen, owner, options),
@@ -143,7 +144,7 @@ export function submissionsOf(attempts: readonly ReadAttempt[], options: Options
       upload: harmless(attempt.label),
       entries: { used, superseded: labelsOf(own).filter((it) => !used.includes(it)) },
       versions: versions.length > 1 ? versions : undefined,
-      ...(closest.length > 0 && { closestStudents: closest.map(({ name, id }) => ({ name, id })) }),
+      ...(namesakes.length > 0 && { closestStudents: namesakes.map(({ name, id }) => ({ name, id })) }),
     };
   });
 }
