@@ -8,14 +8,21 @@ import { nameAndId } from '../../teacher/class/exam/hand-ins.ts';
 import { gradeCell } from '../../teacher/class/gradebook/grade.ts';
 import { explainChange, gradeText, recordedAt, recordPlaceIn } from '../../teacher/class/gradebook/record.ts';
 import { assessmentFolders, type SavedClass } from '../../teacher/class/gradebook/saved.ts';
-import { labNamed, studentNamed, type Term, type TermRow, termSoFar } from '../../teacher/class/gradebook/term.ts';
+import {
+  labNamed,
+  studentNamed,
+  type Term,
+  type TermRow,
+  type TermSource,
+  termSoFar,
+} from '../../teacher/class/gradebook/term.ts';
 import { localGraders } from '../../teacher/class/grading/graders.ts';
-import { movesIn, readAssessment } from '../../teacher/class/marking/assessment.ts';
+import { HOW_TO_COUNT, missingEntryFor, movesIn, readAssessment } from '../../teacher/class/marking/assessment.ts';
 import { answersIn } from '../../teacher/class/marking/edit-marks.ts';
 import { MarksSheet } from '../../teacher/class/marking/marks-sheet.ts';
 import { Replayer } from '../../teacher/class/marking/replay.ts';
 import type { Recorded } from '../../teacher/class/records/records.ts';
-import { withSnapshot } from '../../teacher/class/records/store.ts';
+import { readRecords, withSnapshot } from '../../teacher/class/records/store.ts';
 import { reviewIn } from '../../teacher/class/results/review.ts';
 import { studentFinder } from '../../teacher/class/roster/roster.ts';
 import { plural, sanitised, styleOf } from '../../views/reports/style.ts';
@@ -37,6 +44,7 @@ export async function appeal(args: AppealArguments, context: Context): Promise<E
   const { terminal, cwd } = context;
   const { root } = await context.course();
   const source = termSourceOf(args.results ?? [], root, cwd, 'npx lockstep appeal ID --results ../lab1-results');
+  if (args.work !== undefined) refuseUncounted(args.work, source, root);
   // This takes no lock, so it reads the records at once, and not after a long grading during which they may change.
   const { term, labs } = withSnapshot(() => {
     const term = termSoFar(source);
@@ -66,8 +74,19 @@ function studentMeantBy(words: string, term: Term): TermRow {
   return found[0] ?? studentNamed(words, term);
 }
 
+const simple = (title: string): string => title.toLowerCase().replace(/[\s-]+/g, ' ');
+
+/** A quiz or an exam is no column of the term until the course file lists it. */
+function refuseUncounted(word: string, { folders, course }: TermSource, root: string): void {
+  for (const folder of assessmentFolders(folders)) {
+    const { exam, quiz } = readRecords(folder) ?? {};
+    const name = (exam ?? quiz)?.name ?? '';
+    const entry = simple(name) === simple(word) && missingEntryFor({ name, folder }, course, root);
+    if (entry) throw new UsageError(`Nobody has a grade for ${name} yet. ${HOW_TO_COUNT}\n  ${entry}`);
+  }
+}
+
 function columnNamed(word: string, term: Term): number {
-  const simple = (title: string) => title.toLowerCase().replace(/[\s-]+/g, ' ');
   const nth = term.columns.findIndex(({ title }) => simple(title) === simple(word));
   if (nth >= 0) return nth;
   if (/^\d/.test(word)) return term.labs.indexOf(labNamed(word, term.labs));

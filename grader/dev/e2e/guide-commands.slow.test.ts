@@ -341,6 +341,9 @@ describe('a teacher', () => {
     const handIn = { exam: 'exam 05', student: exam?.id, code: exam?.code, answers: [answer, answer] };
     writeFile(at('../hand-ins/exam.json'), JSON.stringify(handIn));
     await run('npx lockstep quiz 05 --exam ../hand-ins');
+    const refusal = await run(`npx lockstep appeal ${exam?.id} exam-05`, /^2 .*under "marks:"/);
+    const [entry] = /- \{.*?\}/.exec(refusal) ?? [];
+    writeFile(at('course.yaml'), `${readFileSync(at('course.yaml'), 'utf8')}marks:\n  ${entry}\n`);
     expect(await run(`npx lockstep appeal ${exam?.id} exam-05`)).toContain(answer.cause);
   });
 
