@@ -23,18 +23,21 @@ const hasRun = ({ result: { verdict, why } }: Judged): boolean =>
   verdict !== 'rejected' && why !== 'skipped' && why !== 'not-run' && why !== 'waiting';
 
 /**
- * The ids of the rules that the part's storms establish among the program's own nodes. There are none unless all of its
- * tests have run, and none of their runs among those nodes is stuck, or worse. `tests`: the results of the part's
- * tests, with undefined for each that is missing.
+ * The ids of the rules that the part's tests of these kinds establish among the program's own nodes. There are none
+ * unless all of its tests have run, and none of their runs among those nodes is stuck, or worse. `tests`: the results
+ * of the part's tests, with undefined for each that is missing.
  */
-export function establishedAmongOwnNodes(tests: readonly (Judged | undefined)[]): string[] {
+export function establishedAmongOwnNodes(
+  tests: readonly (Judged | undefined)[],
+  kinds: readonly TestResult['kind'][],
+): string[] {
   const judged = tests.filter((it) => it !== undefined).filter(hasRun);
   const hasFailed = judged
     .flatMap(({ failures }) => failures)
     .some(({ severity, hasOurPeers }) => !hasOurPeers && severity <= severityOf('liveness'));
   if (hasFailed || judged.length < tests.length) return [];
   return judged
-    .filter(({ result }) => result.kind === 'storm' && !result.hasOurPeers)
+    .filter(({ result }) => kinds.includes(result.kind) && !result.hasOurPeers)
     .flatMap(({ ruleVerdicts }) => [...ruleVerdicts].flatMap(([id, { verdict }]) => (verdict === 'passed' ? id : [])));
 }
 

@@ -115,6 +115,14 @@ describe('getting stuck only with our peers', () => {
     expect(pointsFor(stuck, {}, tests.slice(-2))[0]).toBe(10);
   });
 
+  test("counts in full if only an earlier part's liveness is tested among its own nodes", () => {
+    const onlyEarlier = tests.map((it) => (it.id === 'b' ? storm('b', 'B', 'commit', ...ofA) : it));
+    const scenario = { ...storm('b2', 'B', 'progress'), kind: 'scenario', ownRule: ruleOf('progress') } as Test;
+    const duels = { 'played-b': { progress: wrong } };
+    expect(pointsFor(duels, {}, onlyEarlier)[1]).toBe(10);
+    expect(pointsFor(duels, {}, [...onlyEarlier, scenario])[1]).toBe(30);
+  });
+
   test('counts in full if a test of the part was skipped', () => {
     const [a] = score({ ...stuck, a2: everywhere(skipped()) }, {}, tests);
     expect([a?.points, a?.properties.some((it) => it.isOnlyWithOurPeers)]).toEqual([10, false]);

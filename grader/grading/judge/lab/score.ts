@@ -93,10 +93,22 @@ function scoredParts(grading: Grading): PartResult[] {
   return parts;
 }
 
-const establishedIn = ({ tests, judged }: Grading, { id }: Part): string[] =>
+const establishedIn = ({ tests, judged }: Grading, { id }: Part, kinds: readonly Test['kind'][]): string[] =>
   establishedAmongOwnNodes(
     tests.filter(({ part }) => part === id).map((test) => judged.find(({ result }) => result.id === test.id)),
+    kinds,
   );
+
+/**
+ * Whether the part is live among the program's own nodes. A storm must establish a liveness rule there. That may be an
+ * earlier part's, which says nothing about this part's code, so some test must also establish one of this part's.
+ */
+function isLiveAmongOwnNodes(grading: Grading, part: Part): boolean {
+  const isLiveness = (id: string) => grading.rules.get(id)?.class === 'liveness';
+  if (!establishedIn(grading, part, ['storm']).some(isLiveness)) return false;
+  const own = Object.keys(part.points).filter(isLiveness);
+  return own.length === 0 || establishedIn(grading, part, ['storm', 'scenario']).some((id) => own.includes(id));
+}
 
 /** Whether a test finds the rule violated among the program's own nodes. A bonus part costs the others nothing. */
 function failsAmongOwnNodes(grading: Grading, part: Part, rule: string): boolean {
@@ -111,8 +123,7 @@ function failsAmongOwnNodes(grading: Grading, part: Part, rule: string): boolean
 function markedIfOnlyWithOurPeers(grading: Grading, part: Part, rules: PropertyResult[]): PropertyResult[] {
   const isStuck = (rule: PropertyResult) =>
     rule.class === 'liveness' && isViolated(rule) && !failsAmongOwnNodes(grading, part, rule.id);
-  const isLive = () => establishedIn(grading, part).some((id) => grading.rules.get(id)?.class === 'liveness');
-  if (!rules.some(isStuck) || !isLive()) return rules;
+  if (!rules.some(isStuck) || !isLiveAmongOwnNodes(grading, part)) return rules;
   return rules.map((rule) => (isStuck(rule) ? { ...rule, isOnlyWithOurPeers: true } : rule));
 }
 
@@ -214,7 +225,7 @@ function abandonedDuty(grading: Grading, part: Part): Duty | undefined {
 /** Whether all scenarios of the duty have our peers, and a storm without them establishes its rule. */
 const isDoneAmongOwnNodes = (grading: Grading, part: Part, { rule, scenarios }: Duty): boolean =>
   scenarios.every((id) => grading.judged.some(({ result }) => result.id === id && result.hasOurPeers)) &&
-  establishedIn(grading, part).includes(rule);
+  establishedIn(grading, part, ['storm']).includes(rule);
 
 /** A Todo is not among these, because it already costs every rule of its test. */
 const isNotDone = ({ verdict, why }: RuleVerdict): boolean =>
