@@ -1,8 +1,11 @@
 /** Which storms get extra runs in a made-up lab. `rare-bugs.system.test.ts` grades a real program. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { walkChoices } from '../../../engine/simulator/walk-moves.ts';
+import type { Run } from '../../course/make-world.ts';
 import type { Rule, Storm, Suite } from '../../course/suite.ts';
 import type { Asked } from '../api.ts';
+import { harmFoundIn, unjudged } from '../kinds/judge-test.ts';
 import { limitFailure, nodeErrorFailure, ruleFailure, type TestFailure } from '../kinds/test-failure.ts';
 import { notEstablished, passed, violated, worstOf } from '../verdict.ts';
 import { type Examiner, withExtraRuns } from './extra-runs.ts';
@@ -132,6 +135,20 @@ describe('in a made-up lab', () => {
         searched: ['A'],
         caps: [undefined, 'safe', undefined],
       });
+    });
+
+    test("counts a run among a storm's own only if one of its seeds reproduces it", () => {
+      function extraAfter(choices: Run['choices']) {
+        const own = new Map(storms.map((storm) => [storm.id, judgedOf(storm, storm.id === 'a' ? [seen(safe)] : [])]));
+        const failure = { ...harm, run: { seed: 1, choices } };
+        const found = harmFoundIn({ test: storms[0] as Storm, visibility: 'public' }, 100, failure);
+        const { judged } = withExtraRuns(own, job, suite, {
+          batchOf: (storm) => unjudged({ test: storm, visibility: 'public' }, passed),
+          harmIn: (part) => ({ ...found, batch: harmBatch(part) }),
+        });
+        return judged.get('a')?.result.runs.extra;
+      }
+      expect([extraAfter([]), extraAfter(walkChoices({ after: 0, moves: new Map() }))]).toEqual([1, undefined]);
     });
 
     test('decides the cap of a step that caps only with harm', () => {

@@ -14,7 +14,7 @@
  */
 import { givenFiles } from '../../course/manifest.ts';
 import { filesOf, type Rule, type Storm, type Suite, type Test } from '../../course/suite.ts';
-import { failingSeedOf, severityOf, type TestFailure } from '../kinds/test-failure.ts';
+import { failingSeedOf, seedOf, severityOf, type TestFailure } from '../kinds/test-failure.ts';
 import type { PartResult } from '../report.ts';
 import type { SweptCase } from '../runs/search-harm.ts';
 import { onOneRule, type RuleVerdict, worstOf } from '../verdict.ts';
@@ -209,9 +209,9 @@ const mayDependOnSeeds = ({ kind }: Test, { severity, excused }: TestFailure): b
 /** Only the failures of the extra runs count. They neither establish a rule nor leave one open. */
 function withBatch(before: JudgedTest, extra: JudgedTest): JudgedTest {
   const { tried, failed, extra: extraBefore = 0 } = before.result.runs;
-  // The search's runs belong to many tests, so a test counts only the one that failed. A sweep counts only its cases.
+  // The search's runs belong to no test, and `harmSearchRuns` counts them. But it may fail in a plain seed of a storm.
   const { runs: all, kind } = extra.result;
-  const searched = kind === 'sweep' ? 0 : all.failed;
+  const searched = kind === 'storm' ? extra.failures.filter((it) => seedOf(it) !== undefined).length : 0;
   const added = isHarmBatch(extra.batch) ? { tried: searched, failed: searched } : all;
   const runs = {
     ...before.result.runs,
