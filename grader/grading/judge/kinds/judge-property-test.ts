@@ -49,7 +49,8 @@ export function judgePropertyTest(propertyTest: PropertyTest, seed: number, runn
     if (!isDescription(description))
       throw wrongResult('`check`', description, 'what is wrong with the answer, or undefined if it is correct');
     const { kind } = kindAndDetailsOf(description);
-    const sentence = `${callText(propertyTest, args)} returned ${JSON.stringify(answer.value)}: ${sentenceOf(description)}`;
+    const returned = `${callText(propertyTest, args)} returned ${JSON.stringify(answer.value)}`;
+    const sentence = `${returned}: ${sentenceOf(description)}`;
     return { ruleVerdict: violated(sentence), failure: ruleFailure(propertyTest.ownRule, sentence), kind, args };
   };
 
