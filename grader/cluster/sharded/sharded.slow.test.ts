@@ -17,7 +17,7 @@ function killsDuringMoves(faults: readonly FaultSpan[]): number {
 }
 
 test(`the solution survives ${KILLS} kills with moves under way`, async ({ annotate }) => {
-  for (let kills = 0; kills < KILLS; ) {
+  for (let kills = 0; kills < KILLS;) {
     const cwd = makeTempFolder();
     const output = await outputOf(cwd, 'cluster 10 --solution --nemesis 480');
     expect(output).toMatch(/^0 .*The history is strictly serializable/);

@@ -54,7 +54,7 @@ export function neededEvents({ events, isFixed, replay, budget }: NeededSearch):
     const candidates = removable();
     for (let i = 0; i < candidates.length; i += size) tryWithout(candidates.slice(i, i + size));
   }
-  for (let before = Number.POSITIVE_INFINITY; kept.length < before; ) {
+  for (let before = Number.POSITIVE_INFINITY; kept.length < before;) {
     before = kept.length;
     for (const event of removable()) tryWithout([event]);
   }

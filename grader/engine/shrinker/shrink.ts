@@ -83,7 +83,7 @@ export function shrink({ planOf, trial, scripted, isFixed }: Shrinkable, replay:
     () => !scripted && shrinker.tryAlternatives([[{ identity: 'times', deviation: 'whole' }]]),
     () => shrinker.tryAlternatives(simplify.delays(plan)),
   ];
-  for (let progress = true; progress; ) {
+  for (let progress = true; progress;) {
     progress = false;
     for (const pass of passes) if (pass()) progress = true;
   }

@@ -78,7 +78,7 @@ export function diagram(
   const marked = [...facts.map(eventOf), violatedStep?.event];
   const lifelines = new Lifelines(items, layout);
   const lines = [header(layout, pen)];
-  for (let i = 0; i < items.length; ) {
+  for (let i = 0; i < items.length;) {
     const item = items[i];
     if (item === undefined) break;
     if (item.kind === 'hidden') {

@@ -57,7 +57,7 @@ export function layOut(content: FigureContent, width = SLIDE.width): LaidOutFigu
   const tight = content.points.map(() => 0);
   let best = { ...evaluate(content, frame, space(tight)), extra: tight };
   let triesLeft = WORK_MAX / Math.max(10, content.points.length) ** 2;
-  for (let isImproving = true; isImproving && best.movable.length > 0 && triesLeft > 0; ) {
+  for (let isImproving = true; isImproving && best.movable.length > 0 && triesLeft > 0;) {
     isImproving = false;
     for (const point of best.movable) {
       const start = best;

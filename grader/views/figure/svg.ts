@@ -71,7 +71,7 @@ function rowStarts({ frame, spacing, labels }: FigureLayout, room: number): numb
   const rects = [...spacing.rects, ...labels.filter(({ kind }) => kind !== 'axis').map(({ rect }) => rect)];
   const last = Math.max(...rects.map(rightOf));
   const starts = [frame.left];
-  for (let end = frame.left + room; end < last; ) {
+  for (let end = frame.left + room; end < last;) {
     const severed = rects.filter((rect) => leftOf(rect) < end && end < rightOf(rect));
     const start = Math.floor(Math.max(end - 0.75 * room, Math.min(end - 20, ...severed.map(leftOf))));
     starts.push(start);

@@ -29,7 +29,7 @@ export function columnBands(picture: Picture, fits: (band: Picture) => boolean):
     .map((_, column) => column + 1)
     .filter((end) => !boxes.some(({ column, span = 1 }) => column < end && end < column + span));
   const bands: Picture[] = [];
-  for (let from = 0; ends.some((end) => end > from); ) {
+  for (let from = 0; ends.some((end) => end > from);) {
     const options = ends.filter((end) => end > from);
     const tooFar = options.findIndex((end) => !fits(columnsOf(picture, from, end)));
     const to = options.at(tooFar < 0 ? -1 : Math.max(0, tooFar - 1)) ?? picture.columns.length;

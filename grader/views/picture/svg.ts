@@ -112,7 +112,7 @@ export function drawingOf(picture: Picture, layout: Layout): Drawing {
     const band = row.isHighlighted && !row.isDown ? [rect('band', 0, y - 4, width, pitch, 8)] : [];
     const boxes = new Map(row.boxes.map((box) => [box.column, box]));
     const cells: Shape[] = [];
-    for (let column = 0; column < columns.length; ) {
+    for (let column = 0; column < columns.length;) {
       const box = boxes.get(column);
       const span = Math.max(1, box?.span ?? 1);
       const x = xOf(column);

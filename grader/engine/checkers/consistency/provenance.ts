@@ -71,7 +71,7 @@ export class Producers {
 
   private traced(key: string, last: readonly (number | undefined)[]): Provenance {
     const producers: number[] = [];
-    for (let n = key.length; n > 0; ) {
+    for (let n = key.length; n > 0;) {
       const producer = last[n];
       if (producer === undefined) return { initial: true, producers: producers.reverse() };
       producers.push(producer);

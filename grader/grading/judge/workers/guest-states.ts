@@ -60,7 +60,7 @@ export class GuestStates implements NodeRunner {
     this.guest.send({ kind: 'ask', questions: questions.map(asSent) });
     this.reader.forget();
     let bytes = 0;
-    for (let next = 0; next < questions.length; ) {
+    for (let next = 0; next < questions.length;) {
       const body = this.guest.frame(frameKinds.answers);
       bytes += body.length;
       if (body.length === 0 || bytes > BATCH_BYTES_MAX) throw new ReplayMismatch('more frames than answers');

@@ -89,7 +89,7 @@ function openReader(): () => string | undefined {
   }
 
   return function readLine() {
-    for (let searched = 0; ; ) {
+    for (let searched = 0; ;) {
       const at = block.subarray(0, end).indexOf(newline, start + searched);
       if (at >= 0) {
         const line = block.toString('utf8', start, at);

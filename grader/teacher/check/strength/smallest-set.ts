@@ -79,7 +79,7 @@ function testsNeeded(programs: readonly Catchers[]): number {
 /** Repeatedly takes the test that catches the most remaining programs. The first test wins a tie. */
 function greedySet(tests: readonly string[], programs: readonly Catchers[]): readonly string[] {
   const chosen: string[] = [];
-  for (let left = programs; left.length > 0; ) {
+  for (let left = programs; left.length > 0;) {
     const rests = tests.map((test) => ({ test, rest: uncaught(left, test) }));
     const best = rests.reduce((a, b) => (b.rest.length < a.rest.length ? b : a));
     chosen.push(best.test);
