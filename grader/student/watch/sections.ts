@@ -84,12 +84,12 @@ function reportLines(
     lesson !== undefined && it.kind === 'next-step'
       ? [
           ...stepLines(report, it, lesson, view.diagrams ? style : { ...style, divider: '' }),
-          ...foldedWarningLines(report, style),
+          ...foldedWarningLines(report, typeErrors, style),
         ]
       : topicLines(report, it, { ...view, engineNotes, typeErrors, files, baselines });
   const lines =
     topic === undefined
-      ? [...successLines(state, style), ...printed, ...foldedWarningLines(report, style)]
+      ? [...successLines(state, style), ...printed, ...foldedWarningLines(report, typeErrors, style)]
       : [...linesOf(topic), ...printed];
   if (topic?.kind === 'problems') return lines;
   const aside = sideProblemWords(printable);

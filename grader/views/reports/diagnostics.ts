@@ -1,15 +1,15 @@
 /** Type errors and warnings. They never affect verdicts, but they often explain a failure. */
 
-import { listOf } from '../../engine/trace/text.ts';
 import type { TypeProblem, Warning } from '../../grading/diagnostics/type-checker.ts';
 import type { Failure, GradeReport } from '../../grading/judge/report.ts';
 import { distinctBy } from '../diagram/kinds.ts';
 import { folderOfLines, repeatCommand } from './commands.ts';
 import { entryLines, header } from './counterexample.ts';
 import { type Entry, entry } from './entries.ts';
-import { mayHaveRun, mayUseFile } from './executed.ts';
+import { listed, mayHaveRun, mayUseFile } from './executed.ts';
 import { clip } from './layout.ts';
 import { plural, type Style, sanitised } from './style.ts';
+import { isUntouched } from './unstarted.ts';
 
 /** How many warnings go with a topic. More would push the failure off the screen. */
 const WARNINGS_MAX = 2;
@@ -64,7 +64,7 @@ export function diagnosticEntries(
   subject: Failure | 'untested' | undefined,
   style: Pick<Style, 'unicode' | 'ellipsis'>,
 ): Entry[] {
-  if (subject === undefined) return foldedEntries(report.warnings ?? [], style);
+  if (subject === undefined) return foldedEntries(report, typeErrors, style);
   const failure = subject === 'untested' ? undefined : subject;
   const where = failure?.where;
   const run = failure?.counterexample ?? { events: [] };
@@ -85,28 +85,42 @@ export function diagnosticEntries(
     ...(more.length === 0
       ? []
       : entry.sentence('', `${plural(more.length, 'more warning')}: ${placeList(more, style)}`)),
-    ...(likely ? entry.source('Type error', likely, clip(likely.text, TEXT_MAX, style.ellipsis)) : []),
+    ...typeErrorEntries(likely, style),
   ];
 }
+
+const typeErrorEntries = (error: TypeProblem | undefined, { ellipsis }: Pick<Style, 'ellipsis'>): Entry[] =>
+  error === undefined ? [] : entry.source('Type error', error, clip(error.text, TEXT_MAX, ellipsis));
 
 const placeList = (places: readonly Place[], { ellipsis }: Pick<Style, 'ellipsis'>): string =>
   clip(places.map(({ file, line }) => `${file}:${line}`).join(', '), TEXT_MAX, ellipsis);
 
-/** While nothing fails, warnings are only mentioned. */
-const foldedEntries = (warnings: readonly Warning[], style: Pick<Style, 'ellipsis'>): Entry[] =>
-  warnings.length === 0
-    ? []
-    : entry.sentence(
-        warnings.length === 1 ? 'Warning' : 'Warnings',
-        `At ${placeList(warnings, style)}. No points are lost for that.`,
-      );
+/**
+ * While nothing fails, warnings are only mentioned. So that a student's first lines get some feedback even if the tests
+ * still stop at the todo, their first type error is shown too. A skeleton has none.
+ */
+function foldedEntries(
+  report: GradeReport,
+  typeErrors: readonly TypeProblem[],
+  style: Pick<Style, 'unicode' | 'ellipsis'>,
+): Entry[] {
+  const { warnings = [] } = report;
+  const error = isUntouched(report) ? typeErrors.find((it) => !isFormality(it)) : undefined;
+  const label = warnings.length === 1 ? 'Warning' : 'Warnings';
+  const mention = `At ${placeList(warnings, style)}. No points are lost for that.`;
+  return [
+    ...typeErrorEntries(sanitised(error, style.unicode), style),
+    ...(warnings.length === 0 ? [] : entry.sentence(label, mention)),
+  ];
+}
 
-/** A blank line, where the warnings are, and the command that spells them out. Empty if there are none. */
-export function foldedWarningLines(given: GradeReport, style: Style): string[] {
+/** A blank line, `foldedEntries`, and the command that spells them all out. Empty if there are none. */
+export function foldedWarningLines(given: GradeReport, typeErrors: readonly TypeProblem[], style: Style): string[] {
   const report = sanitised(given, style.unicode);
-  const entries = foldedEntries(report.warnings ?? [], style);
+  const entries = foldedEntries(report, typeErrors, style);
   if (entries.length === 0) return [];
-  return ['', ...entryLines([...entries, ...entry.command('', repeatCommand(report, '--verbose'))], style)];
+  const command = entry.command('', repeatCommand(report, '--verbose'));
+  return ['', ...entryLines([...entries, ...command], style, folderOfLines(report.lab.id, report.program))];
 }
 
 export const WARNINGS = 'Warnings, which cost nothing';
@@ -142,12 +156,10 @@ export function remarkEntries(
     const lines = new Set(all.filter((it) => keyOf(it) === keyOf(first)).map(({ line }) => line));
     const others = [...lines].filter((line) => line !== place.line).map(String);
     if (others.length === 0) return entry.source(label, place, text);
-    const named =
-      others.length > LINES_MAX ? [...others.slice(0, LINES_MAX), `${others.length - LINES_MAX} more`] : others;
     return entry.source(
       label,
       place,
-      `${text} This also concerns ${others.length === 1 ? 'line' : 'lines'} ${listOf(named)}.`,
+      `${text} This also concerns ${others.length === 1 ? 'line' : 'lines'} ${listed(others, LINES_MAX)}.`,
     );
   });
 }

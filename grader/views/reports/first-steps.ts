@@ -1,4 +1,4 @@
-/** The report on an untouched skeleton. Nothing is wrong yet, so it says only what to do first, and where. */
+/** The report on a program that `isUntouched`. It says only what to do first, and where. */
 
 import { widthOf } from '../../engine/trace/text.ts';
 import type { Failure, GradeReport } from '../../grading/judge/report.ts';
@@ -17,7 +17,7 @@ export function firstSteps(report: GradeReport, style: Style): string[] {
   }
   lines.push(
     '',
-    ...hang('', 'You have not written anything yet. Start here:', style.width),
+    ...hang('', 'Your code goes in place of each todo. Start here:', style.width),
     '',
     ...steps(report, style),
   );

@@ -190,6 +190,13 @@ test('a type error follows the failure, and one that correct code has too is lef
   }
 });
 
+test('a type error is shown while the tests still stop at the first todo, but not once they all pass', () => {
+  const textOf = (endings: typeof skeleton) =>
+    renderText(sampleReport(endings), { ...plainTerminal, typeErrors: [typo] });
+  expect(textOf(skeleton)).toMatch(/Start here.*Type error {4}labs\/01-lamport-clock\/.*Property 'id'/s);
+  expect(textOf({})).not.toContain('Type error');
+});
+
 test('one missing type is one remark, and so are the same words in one file', () => {
   const at = (file: string, line: number, text: string) => ({ file, line, column: 1, text });
   const missingType = { line: 2, column: 5, advice: 'Give the log a type.' };

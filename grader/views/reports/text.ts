@@ -63,11 +63,12 @@ const OTHERS_FRAME = 4;
 export function renderText(given: GradeReport, options: ReportTextOptions): string {
   const style = styleOf(options);
   const report = sanitised(given, options.unicode);
+  const { typeErrors = [] } = options;
   if (isUntouched(report))
     return joinLines([
       ...firstSteps(report, style),
       ...openedLines(report, undefined, options, style),
-      ...(options.verbose ? warningSection(given, options.typeErrors ?? [], style) : foldedWarningLines(given, style)),
+      ...(options.verbose ? warningSection(given, typeErrors, style) : foldedWarningLines(given, typeErrors, style)),
     ]);
   const topics = topicsOf(given, options.show);
   const named = topics.find((it) => failureOf(it) !== undefined && it.id === options.show);
@@ -87,8 +88,8 @@ export function renderText(given: GradeReport, options: ReportTextOptions): stri
   const replay = topic?.kind === 'failure' ? replayLines(report, topic, options, style) : [];
   const points = options.verbose ? summary(report, style) : overview(report, topics.length === 0, style);
   // A topic has the most relevant warnings among its own lines.
-  const brief = topic === undefined ? foldedWarningLines(given, style) : [];
-  const warnings = options.verbose ? warningSection(given, options.typeErrors ?? [], style) : brief;
+  const brief = topic === undefined ? foldedWarningLines(given, typeErrors, style) : [];
+  const warnings = options.verbose ? warningSection(given, typeErrors, style) : brief;
   const bottom = [...warnings, ...points, '', ...closing(report, topic ?? topics[0], style)];
   const mainTopicLines = (showsRun: boolean) =>
     topic ? ['', ...topicLines(given, topic, { ...options, showsRun }), ...replay] : [];

@@ -31,9 +31,7 @@ export interface TopicOptions extends TextOptions, ReportNotes {
   readonly showsRun?: boolean;
 }
 
-const WELCOME =
-  'You have not written anything yet. Read the lesson, write the first step and save the file. ' +
-  'The result will appear here.';
+const WELCOME = 'Read the lesson, write the step in place of its todo, and save the file. The result will appear here.';
 
 export const topicStyle = (options: TopicOptions): Style => ({
   ...styleOf(options),
@@ -52,7 +50,7 @@ export function topicLines(given: GradeReport, givenTopic: Topic, options: Topic
   const welcome = isUntouched(report) ? ['', ...hang('', WELCOME, style.width)] : [];
   switch (topic.kind) {
     case 'bonus':
-      return [headerOf('optional'), ...linesOf(claim), ...foldedWarningLines(given, style)];
+      return [headerOf('optional'), ...linesOf(claim), ...foldedWarningLines(given, options.typeErrors ?? [], style)];
     case 'todo':
       return [headerOf('still to do'), ...linesOf(claim), ...welcome, ...linesOf(advice)];
     case 'open':

@@ -7,7 +7,10 @@ export const testsOfPart = (report: GradeReport, part: Pick<PartResult, 'id'>): 
 
 export const isUnstarted = (report: GradeReport, part: PartResult): boolean => report.unstarted.includes(part.id);
 
-/** Detects the unmodified skeleton: the first part has not been started, and no other part shows an attempt. */
+/**
+ * Whether the tests see only the skeleton: the first part that was graded has not been started, and no other shows an
+ * attempt. The student may still have written something, such as a line before the todo, or a part that was left out.
+ */
 export function isUntouched(report: GradeReport): boolean {
   const first = report.parts.find((part) => testsOfPart(report, part).length > 0);
   if (first === undefined || report.points + report.bonus > 0 || !isUnstarted(report, first)) return false;

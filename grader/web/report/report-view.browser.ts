@@ -416,8 +416,7 @@ function isRepeat(item: Item, items: readonly Item[]): boolean {
 
 function greeting(report: GradeReport) {
   if (isUntouched(report))
-    return html`<p class="card"><b>Welcome!</b> You have not written anything yet, so nothing is wrong.
-      Read the lesson, and write the first step.</p>`;
+    return html`<p class="card"><b>Welcome!</b> Read the lesson, and write the first step in place of its todo.</p>`;
   if (!isDone(report)) return nothing;
   const isComplete = report.points === report.of && report.asked.test === null && report.asked.part === null;
   return html`<p class="card won"><b>No test failed.</b> ${isComplete ? 'Well done!' : nothing}</p>`;
