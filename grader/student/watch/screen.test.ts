@@ -51,6 +51,9 @@ test('a violated step is followed by its consequence, or by the word that it has
   expect(textOf(report)).toMatch(/grant-order · counterexample.*Consequence · one-holder.*replay \S+harm\.lockstep/s);
   const failures = report.failures.map(({ harm, ...failure }) => failure);
   expect(textOf({ ...withCap(report, { harm: null }), failures })).toContain('No run shows harm');
+  // Only a later part's tests may show the harm.
+  const parts = report.parts.map((it) => (it.id === 'A' ? { ...it, uncappedSteps: ['grant-order'] } : it));
+  expect(textOf({ ...report, parts })).toMatch(/consequence below.*Consequence · one-holder/s);
 });
 
 test.each([

@@ -107,13 +107,13 @@ function reportLines(
   ];
 }
 
-/** The consequence of a failure, or what it means for the points that it has none to show. */
+/** The consequence of a failure, and what it means for the points if the tests of some part show none. */
 function harmLines(report: GradeReport, failure: Failure, view: View): string[] {
   const { id } = failure;
   const lacksHarm = ({ cap, uncappedSteps }: PartResult) =>
     (cap?.rule === id && cap.harm === null) || uncappedSteps?.includes(id);
-  if (!report.parts.some(lacksHarm)) return consequenceLines(failure, view);
-  return unshownHarmWords(report).flatMap((it) => ['', ...hang('', it, styleOf(view).width)]);
+  const words = report.parts.some(lacksHarm) ? unshownHarmWords(report) : [];
+  return [...consequenceLines(failure, view), ...words.flatMap((it) => ['', ...hang('', it, styleOf(view).width)])];
 }
 
 function passedRunLines(state: WatchState, report: GradeReport, { ink }: Style): string[] {
