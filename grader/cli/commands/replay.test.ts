@@ -108,6 +108,15 @@ test.each([
   });
 });
 
+test('--full lists the events of a live run too', async () => {
+  const printed = async (...flags: string[]) => {
+    const context = fakeContext({ cwd, judge: fakeJudge(() => only(halfWay)) });
+    await main(['replay', 'run.lockstep', '--live', ...flags], context);
+    return context.terminal.printed;
+  };
+  expect((await printed('--full')).length).toBeGreaterThan((await printed()).length);
+});
+
 test('after a live run that passes, the suggested command grades the same program', async () => {
   const context = fakeContext({ cwd, judge: fakeJudge(() => only({})) });
   await main(['replay', 'run.lockstep', '--live'], context);

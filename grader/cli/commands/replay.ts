@@ -268,6 +268,7 @@ function showLive(
     `${heading(transcript, style)}\n${style.paint(kind === 'no-longer-breaks' ? 'passed' : 'violated', sentence)}\n`,
   );
   if (found !== undefined) {
+    if (args.full && counterexample) terminal.out(`\n${everyEvent(counterexample)}\n`);
     const look = { ...lookOf(terminal), folder: folderOfLines(transcript.lab, transcript.program) };
     terminal.out(`\n${renderFailure(found, look)}`);
     return code;
