@@ -37,7 +37,6 @@ export interface GradeFlags extends ProgramFlags {
   readonly official?: boolean;
   readonly key?: string;
   readonly student?: string;
-  readonly inspect?: boolean;
 }
 
 export function withProgram(command: Command, verb = 'grade', { hidesPath = false } = {}): Command {

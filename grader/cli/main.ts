@@ -177,7 +177,6 @@ class CommandLine {
       .option('--official', "use the class's secret seeds, which the report reveals")
       .option('--key <key>', 'the course key (default: the LOCKSTEP_KEY environment variable, or the file .course-key)')
       .option('--student <id>', "use this id's seeds instead of the class's")
-      .addOption(new Option('--inspect', 'the same as `lockstep debug`').hideHelp().conflicts('official'))
       .action(async (lab: string | undefined, flags: GradeFlags) => {
         const args = {
           ...flags,
@@ -185,10 +184,7 @@ class CommandLine {
           source: sourceFromFlags(flags),
           official: await officialKeyFromFlags(flags, this.context),
         };
-        if (flags.inspect) {
-          const { debug } = await import('./commands/debug.ts');
-          this.code = await debug(args, this.context);
-        } else if (lab === 'all') {
+        if (lab === 'all') {
           const { gradeAll } = await import('./commands/grade-all.ts');
           this.code = await gradeAll(args, this.context);
         } else {
