@@ -60,7 +60,7 @@ export function frameOf({ lanes, points, intervals, partitions, quorums }: Figur
 }
 
 /** The size of a point's box or symbol. */
-export function sizeOf({ box, symbol, mark }: Point): Size {
+function sizeOf({ box, symbol, mark }: Point): Size {
   if (box !== undefined) {
     const { width, height } = textSize(box.text);
     return { width: Math.max(42, width + 22), height: height + 12 };

@@ -16,7 +16,7 @@ test.each([
   const run = { ...longRun(6), facts, because: '' } as unknown as Counterexample;
   const figure = counterexampleFigures(run);
   const text = factLines(run, styleOf(plainPage)).join();
-  const explanation = JSON.stringify(explanationOf(run, { verdict: 'violated' }));
+  const explanation = JSON.stringify(explanationOf(run, ''));
   for (const view of [text, figure, explanation]) expect(view.match(/[①②]/g)).toEqual(['①', '②']);
   expect(figure.match(/(?<=class="number"[^>]*>)\d/g)).toEqual(['1', '2']);
 });

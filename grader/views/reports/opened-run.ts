@@ -131,5 +131,5 @@ function firstAndLast(notes: ReturnType<typeof notesOf>, style: Style): string[]
   return [...linesOf(notes.slice(0, PRINTED_MAX / 3)), hidden, ...linesOf(notes.slice((-2 * PRINTED_MAX) / 3))];
 }
 
-export const openCommand = (report: GradeReport, { test, seed }: OpenedRun): string =>
+const openCommand = (report: GradeReport, { test, seed }: OpenedRun): string =>
   gradeCommand(report, `--test ${test} --seed ${seed} --verbose`);

@@ -99,9 +99,8 @@ const tabless = (problem: Problem): Problem => ({ ...problem, source: problem.so
 
 function problemLines(problem: Problem, folder: string, style: Style): string[] {
   const { ink } = style;
-  const place = problem.line === 0 ? '' : `:${problem.line}${problem.column === 0 ? '' : `:${problem.column}`}`;
   return [
-    ink.bold(`${folder === '' ? '' : `${folder}/`}${problem.file}${place}`),
+    ink.bold(placeText(problem, folder)),
     ...(problem.source === '' ? [] : sourceLines(problem, style)),
     ...hang('  ', problem.text, style.width).map((line) => ink.red(line)),
     ...hang('  Fix: ', problem.fix, style.width),

@@ -3,7 +3,7 @@ import { pixelWidth, tightPixelWidth, wrapToPixels } from '../picture/svg-text.t
 import type { Row, SpaceTime } from './rows.ts';
 
 /** The height of a row with one line of text, and of each further line. */
-export const ROW = 26;
+const ROW = 26;
 export const LINE = 16;
 
 const FONT = 13;

@@ -174,11 +174,8 @@ class Builder {
       for (const [field, value] of changed) this.changes.push([lane, field, value]);
       for (const field of before?.keys() ?? []) if (!now.has(field)) this.changes.push([lane, field, null]);
     }
-    // A boot lists every field that the figure shows for a node, because what survived a crash is also of interest.
-    const isBoot = event.cause.kind === 'start';
-    const listsAll = isBoot && this.run.stateAfter !== undefined;
-    if (isBoot && !listsAll && before === undefined) return [];
-    return (listsAll ? [...now] : changed).map(([field, value]) => `${field}=${value === '' ? '∅' : value}`);
+    if (event.cause.kind === 'start' && before === undefined) return [];
+    return changed.map(([field, value]) => `${field}=${value === '' ? '∅' : value}`);
   }
 
   /** Opens and closes the spans during which a node is down or paused. */

@@ -70,7 +70,7 @@ export function failureBanner(frame: Frame) {
 }
 
 export function explanation(player: Player, { counterexample, engineNote }: Failure) {
-  const rows = explanationOf(counterexample, { folder: player.program?.folder ?? '' });
+  const rows = explanationOf(counterexample, player.program?.folder ?? '');
   if (engineNote !== undefined) rows.push({ term: 'JavaScript says', text: engineNote });
   return html`<dl>${rows.map(({ term, text }) => html`<dt>${term}</dt><dd>${withLinks(player, text)}</dd>`)}</dl>`;
 }
