@@ -1,9 +1,12 @@
 /** What `check` does when the author goes on writing, and when the machine is too slow. */
+import { join } from 'node:path';
 import { beforeEach, expect, test, vi } from 'vitest';
 import { sampleReport } from '#dev/sample-reports';
 import { fakeJudge, graded } from '../../cli/fakes.fixture.ts';
 import type { GradeReport } from '../../grading/judge/report.ts';
+import { courseRoot } from '../../grading/loader/root.ts';
 import { checkLabs } from './check-lab.ts';
+import { outcomeKey } from './check-programs.ts';
 import { verdictsFile } from './verdicts.ts';
 
 const lab = '00-warm-up';
@@ -21,6 +24,16 @@ vi.mock(import('../../grading/judge/cache.ts'), async (original) => ({
 vi.mock(import('./generated.ts'), async (original) => {
   const real = await original();
   return { ...real, courseText: (path: string) => real.courseText(path)?.concat(appended.get(path) ?? '') };
+});
+
+vi.mock(import('../../grading/loader/read-text.ts'), async (original) => {
+  const real = await original();
+  const readText: typeof real.readText = (path, ...rest) => {
+    const file = real.readText(path, ...rest);
+    const text = appended.get(path);
+    return file.kind === 'text' && text !== undefined ? { ...file, text: file.text + text } : file;
+  };
+  return { ...real, readText };
 });
 
 async function checkWith(report: GradeReport, onProgram = () => {}) {
@@ -43,4 +56,10 @@ test('a stopped program is a problem, and no result to record', async () => {
 test('the updated specification keeps what was written while programs ran', async () => {
   const { generated } = await checkWith(stopped, () => appended.set(spec, '\nWritten meanwhile.\n'));
   expect(generated.get(spec)).toContain('Written meanwhile.');
+});
+
+test("an edit of a challenge's program, even of a comment, makes the cached outcome expire", () => {
+  const before = outcomeKey(lab);
+  appended.set(join(courseRoot, `labs/${lab}/tests/flawed/two-tickets.ts`), '// flaw:end\n');
+  expect(outcomeKey(lab)).not.toBe(before);
 });

@@ -1,5 +1,7 @@
 /** The part of `check` that runs programs, and so takes nearly all of its time. It is cached at two levels. */
 
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { CourseError, UsageError } from '../../grading/course/errors.ts';
 import type { Manifest } from '../../grading/course/manifest.ts';
 import { allTests } from '../../grading/course/suite.ts';
@@ -7,10 +9,11 @@ import type { Judge } from '../../grading/judge/api.ts';
 import { type Capacity, readCache, readOutcome, writeCache, writeOutcome } from '../../grading/judge/cache.ts';
 import { correctPrograms, programLoader } from '../../grading/judge/runs/correct-programs.ts';
 import { cacheKeyOf, codeHash, graderSources, testKeysOf } from '../../grading/loader/cache-key.ts';
+import { listFolder } from '../../grading/loader/clutter.ts';
 import { modulesOf } from '../../grading/loader/hash.ts';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
 import { playgroundEntry } from '../../grading/loader/load-playground.ts';
-import { domainEntry, loadSuite, stageEntry } from '../../grading/loader/load-suite.ts';
+import { domainEntry, loadSuite } from '../../grading/loader/load-suite.ts';
 import { loadMistakes, loadStepEdits, loadVariants } from '../../grading/loader/load-variants.ts';
 import { knownPrograms, type ProgramSource, readProgram } from '../../grading/loader/read-program.ts';
 import { courseRoot } from '../../grading/loader/root.ts';
@@ -178,17 +181,9 @@ function inputsOf(manifest: Manifest): Map<string, string> {
     ['key', cacheKeyOf(manifest)],
     ['claims', JSON.stringify([manifest, claims, alternatives.map(({ id, files, skips }) => [id, files, skips])])],
     ...graderSources(['teacher/check/check-programs.ts']),
-    ...modulesOf(
-      [
-        playgroundEntry(lab),
-        stageEntry(lab, courseRoot) ?? [],
-        domainEntry(lab),
-        flawsEntry(lab),
-        worldsEntry(lab),
-      ].flat(),
-      manifest,
-      courseRoot,
-    ),
+    ...modulesOf([playgroundEntry(lab), domainEntry(lab), flawsEntry(lab), worldsEntry(lab)], manifest, courseRoot),
+    // As text and not as code, because comments mark their flawed lines.
+    ['challenges', JSON.stringify([...modulesOf(challengePrograms(lab), manifest, courseRoot)])],
   ]);
   const sources: ProgramSource[] = [{ kind: 'handed-in' }, ...knownPrograms(lab)];
   if (steps[0] !== undefined) sources.push({ kind: 'before-step', id: steps[0].id });
@@ -197,4 +192,11 @@ function inputsOf(manifest: Manifest): Map<string, string> {
     for (const [name, text] of program.files) files.set(`${program.label}/${name}`, text);
   }
   return files;
+}
+
+/** No module imports these: a challenge finds its program by its id. */
+function challengePrograms(lab: string): string[] {
+  const folder = `labs/${lab}/tests/flawed`;
+  const names = existsSync(join(courseRoot, folder)) ? listFolder(join(courseRoot, folder)) : [];
+  return names.map((name) => `${folder}/${name}`);
 }
