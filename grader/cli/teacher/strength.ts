@@ -2,7 +2,6 @@
  * `lockstep strength <lab>`: how many known-wrong programs the tests of a lab catch, and the smallest set of tests that
  * catches as many.
  */
-import { availableParallelism } from 'node:os';
 import { join, resolve } from 'node:path';
 import { shorten } from '../../engine/trace/text.ts';
 import type { CellTable } from '../../grading/course/cells.ts';
@@ -10,6 +9,7 @@ import { UsageError } from '../../grading/course/errors.ts';
 import type { Manifest } from '../../grading/course/manifest.ts';
 import { allTests } from '../../grading/course/suite.ts';
 import { correctPrograms } from '../../grading/judge/runs/correct-programs.ts';
+import { defaultJobs } from '../../grading/judge/workers/open-judge.ts';
 import { loadSuite } from '../../grading/loader/load-suite.ts';
 import { saveOrThrow } from '../../grading/loader/save.ts';
 import { cachingFor } from '../../teacher/check/strength/caching-judge.ts';
@@ -56,7 +56,10 @@ export async function strength(args: StrengthArguments, context: Context): Promi
         'See "Cells" in grader/docs/lab-reference.md.',
     );
   const coverage = tables && (await coverageOf(lab, tables, context));
-  if (signal.aborted) return interrupted(context);
+  if (signal.aborted) {
+    terminal.err('Interrupted: nothing was graded or written.\n');
+    return exit.interrupted;
+  }
   const cellLines = coverage === undefined ? [] : coverageLines(coverage, style);
   const cellProblems = coverage?.problems.length ?? 0;
   if (args.cells) {
@@ -72,7 +75,7 @@ export async function strength(args: StrengthArguments, context: Context): Promi
   const results = await gradeAll({
     programs,
     seeds: args.seeds,
-    jobs: args.jobs ?? availableParallelism(),
+    jobs: args.jobs ?? defaultJobs(),
     openJudge: async () => withCache(await context.openJudge({ warm: true, workers: 1 })),
     onProgress: (progress) => terminal.status(progressLine(progress, style)),
     signal,

@@ -53,9 +53,9 @@ ${prose(`Measured on ${day}${commit === undefined ? '' : ` at commit ${commit}`}
 ${prose(`Seeds per storm: ${count(seeds.passing)} for the solution and the alternatives, which must pass, and
 ${fullSeeds(seeds.full)} for the variants. A mutant first gets ${count(seeds.quick)} seeds, ${count(QUICK.states)} states
 per model check and ${plural(QUICK.runs, 'run')} per sweep or statistical test. If it survives, it is graded like a
-variant, with each model check’s own bound. Only the tests that use a changed file are run. A program is killed if it
-loses points. The kill is credited to the tests that find an error or, if none does, to those that are
-inconclusive.`)}`;
+variant, with each model check’s own bound. Only the tests that use a changed file are run, without extra runs or a
+search for harm. A program is killed if it loses points. The kill is credited to the tests that find an error or, if
+none does, to those that are inconclusive.`)}`;
 
 const fullSeeds = (full: number | undefined): string => (full === undefined ? 'each storm’s default' : count(full));
 
