@@ -47,7 +47,7 @@ export function checkFlaws(
 }
 
 /** From 0 to 1. Most duplicates are wasted moves, so a player who avoids them is tried too. The better one counts. */
-export function randomWinRate({ game, answer }: Pick<ProvenFlaw, 'game' | 'answer'>, games: number): number {
+function randomWinRate({ game, answer }: Pick<ProvenFlaw, 'game' | 'answer'>, games: number): number {
   const hasDuplicates = game.position([]).network === 'set';
   let mostWins = 0;
   for (const duplicates of hasDuplicates ? [true, false] : [false]) {

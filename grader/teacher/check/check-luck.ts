@@ -76,7 +76,7 @@ export function missIn<T extends Storm | Sweep | Scenario>(
  * The probability that the storms, sweeps and scenarios among `all` miss the variant. With `rule`, violations of others
  * do not count.
  */
-export async function missOf(variant: Variant, all: readonly Test[], load: ProgramLoader, rule?: string) {
+async function missOf(variant: Variant, all: readonly Test[], load: ProgramLoader, rule?: string) {
   const program = await load(sourceOf(variant));
   if (program === undefined) return 1;
   const named = all.find(({ id }) => id === variant.caughtBy);

@@ -58,7 +58,7 @@ export async function readFlaws(manifest: Manifest): Promise<readonly Flaw[]> {
 export async function loadFlaws(manifest: Manifest): Promise<ProvenFlaw[]> {
   const file = flawsEntry(manifest.id);
   const flaws = await readFlaws(manifest);
-  const lab = await loadExamLab(manifest);
+  const lab = await loadDefinitions(manifest, definitionsSource(manifest));
   const proven: ProvenFlaw[] = [];
   for (const flaw of flaws) {
     try {
@@ -80,9 +80,6 @@ export async function examWorkerCode(manifest: Manifest): Promise<string> {
       'file that defines it. Move what the two share to a file of its own.',
   );
 }
-
-export const loadExamLab = (manifest: Manifest): Promise<LoadedLab> =>
-  loadDefinitions(manifest, definitionsSource(manifest));
 
 async function prove(lab: LoadedLab, flaw: Flaw): Promise<ProvenFlaw> {
   const { world, variant } = flaw;
