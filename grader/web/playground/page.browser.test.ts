@@ -220,13 +220,35 @@ test('a move that the world rules out is disabled, and a program has only the bu
   expect(await page.getByRole('button', { name: 'Crash' }).isDisabled()).toBe(true);
   await page.keyboard.press('c');
   await page.getByText('This world assumes that no node crashes.').waitFor();
-  await page.getByRole('button', { name: 'Do it anyway' }).click();
+  // Pressing the button closes the node's menu. A person releases it only some frames later.
+  const insist = page.getByRole('button', { name: 'Do it anyway' });
+  await insist.hover();
+  await page.mouse.down();
+  await page.evaluate('new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))');
+  expect([await page.locator('.play-menu').count(), await insist.count()]).toEqual([0, 1]);
+  await page.mouse.up();
   await page.locator('.card.warning').waitFor();
   await page.keyboard.press('2');
   await page.getByRole('button', { name: 'Fields of c2' }).waitFor();
   await press(page, 'r', /c2 is asked/);
   await page.keyboard.press('t');
   expect(await page.locator('.card.failed').textContent()).toMatch(/threw a TypeError.*is not a function/s);
+});
+
+test("a node's menu works with the mouse: a refusal stays on screen, and a written request is sent", async () => {
+  const page = await visitSolution('00-warm-up');
+  const node = page.locator('[data-opens="node c1"]');
+  await node.click();
+  await page.getByRole('button', { name: 'Crash' }).click({ force: true });
+  expect(await page.locator('.notice p').textContent()).toContain('This world assumes that no node crashes.');
+
+  await page.getByRole('button', { name: 'Events', exact: true }).click();
+  await node.click();
+  await page.getByText('Write a request').click();
+  const field = page.getByLabel('The request, as JSON');
+  await field.fill((await field.inputValue()).replace(/"id":"\w+"/, '"id":"written"'));
+  await page.getByRole('button', { name: 'Send' }).click();
+  await page.locator('.events li', { hasText: /c1 is asked.*written/ }).waitFor();
 });
 
 test('a worker that forges a frame, floods the page or dies is replaced', async () => {

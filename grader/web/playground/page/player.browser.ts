@@ -1,6 +1,7 @@
 /** The state of a playground, and everything that its controls can do. */
 import type { NodeId } from '#contract';
 import type { Move } from '../../../engine/simulator/actions.ts';
+import { prefersReducedMotion } from '../../stage/motion.browser.ts';
 import type { EventFilter } from '../event-log.ts';
 import type { Frame, Moment, PlayedRun, Restriction, RunPosition, SavedRun } from '../frame.ts';
 import type { PageProgram } from '../inputs.ts';
@@ -170,7 +171,7 @@ export class Player {
       else await this.reopen(this.wanted, opened?.at);
       const { frame } = this;
       if (opened?.at !== undefined && frame !== undefined) this.wanted = { at: frame.at, taken: frame.taken };
-      const isManual = frame?.hasManualTimers || matchMedia('(prefers-reduced-motion: reduce)').matches;
+      const isManual = frame?.hasManualTimers || prefersReducedMotion();
       this.isPlaying = opened === undefined && !isManual && this.error === '';
       this.notice = '';
     }).finally(() => this.opening--);
@@ -263,7 +264,8 @@ export class Player {
   select(node: NodeId | undefined, message?: string): void {
     this.node = node ?? this.node;
     this.message = message;
-    this.notice = '';
+    // A click on a refused move closes its menu, and so does one on "Do it anyway". The notice must outlast both.
+    if (node !== undefined || message !== undefined) this.notice = '';
     this.setPlaying(this.isPlaying && message === undefined); // the message would arrive before the next click
   }
 

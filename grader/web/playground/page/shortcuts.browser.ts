@@ -24,7 +24,8 @@ export function listenForShortcuts(root: HTMLElement, player: Player, isVisible:
     const hasFocus = event.target instanceof Node && focused?.matches(control) && focused.contains(event.target);
     if (isByMouse && hasFocus) root.focus({ preventScroll: true });
   };
-  root.addEventListener('click', takeFocusFrom('button:not(.link *)'));
+  // A menu closes when it loses the focus, and a form that has gone is never submitted.
+  root.addEventListener('click', takeFocusFrom('button:not(.link *, form *)'));
   root.addEventListener('change', takeFocusFrom('select'));
 }
 
