@@ -20,7 +20,7 @@ export class DiagramView {
   private drawn = '';
 
   /** Takes over the size and the children of `svg`. `room`: see `fit`. */
-  constructor(run: SpaceTime, svg: SVGSVGElement, room = Number.POSITIVE_INFINITY) {
+  constructor(run: SpaceTime, svg: SVGSVGElement, room: number) {
     this.run = run;
     this.svg = svg;
     this.room = room;

@@ -1,6 +1,7 @@
 /** What can be done to a node or a message of a frame. The stage, the menus and the shortcuts all offer these. */
 import type { NodeId } from '#contract';
 import type { MessageName, Move } from '../../engine/simulator/actions.ts';
+import { isCut } from '../stage/tear.ts';
 import type { Frame, FrameMessage, FrameNode } from './frame.ts';
 import type { Press } from './move-names.ts';
 
@@ -12,22 +13,19 @@ export interface Offer {
   readonly key?: string | undefined;
 }
 
-export const isCut = ({ cuts }: Frame, from: NodeId, to: NodeId): boolean =>
-  cuts.some(([a, b]) => a === from && b === to);
-
 export const messageNamed = ({ messages }: Frame, { from, to, type, nth = 1 }: MessageName): FrameMessage | undefined =>
   messages.find((it) => it.from === from && it.to === to && it.type === type && it.nth === nth);
 
 /** Cuts the links that the node still has. */
 export const isolating = (frame: Frame, node: NodeId): Move[] =>
   frame.nodes
-    .filter(({ id }) => id !== node && !(isCut(frame, node, id) && isCut(frame, id, node)))
+    .filter(({ id }) => id !== node && !(isCut(frame.cuts, node, id) && isCut(frame.cuts, id, node)))
     .map(({ id }) => ({ kind: 'cut', from: node, to: id }));
 
 /** Heals the links of this node. Default: all links. */
 export const healing = (frame: Frame, node?: NodeId): Move[] =>
   frame.cuts
-    .filter(([from, to]) => (from < to || !isCut(frame, to, from)) && [from, to, undefined].includes(node))
+    .filter(([from, to]) => (from < to || !isCut(frame.cuts, to, from)) && [from, to, undefined].includes(node))
     .map(([from, to]) => ({ kind: 'heal', from, to }));
 
 const capitalised = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);

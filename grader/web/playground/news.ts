@@ -1,4 +1,5 @@
 /** What to say above the stage while a run plays, when events follow each other too fast to be read. */
+import { isCut } from '../stage/tear.ts';
 import type { Frame, FrameNode } from './frame.ts';
 import { messageNamed } from './moves.ts';
 
@@ -30,7 +31,7 @@ function faultAt(old: FrameNode, { id, isUp, isPaused }: FrameNode): string | un
 
 function partitionNews(before: Frame, { cuts, nodes }: Frame): string | undefined {
   if (cuts.length === 0) return before.cuts.length > 0 ? 'The network heals.' : undefined;
-  const added = cuts.filter(([from, to]) => !before.cuts.some(([a, b]) => a === from && b === to));
+  const added = cuts.filter(([from, to]) => !isCut(before.cuts, from, to));
   const [link] = added;
   if (link === undefined) return undefined;
   const isAlone = (node: string) => cuts.filter((it) => it.includes(node)).length === 2 * (nodes.length - 1);

@@ -15,7 +15,7 @@ export interface EnvelopeOptions {
   readonly at?: Point | undefined;
   /** Opens its menu. */
   readonly open: () => void;
-  /** Called when the pointer or the focus arrives or leaves. */
+  /** Called when the pointer arrives or leaves. */
   readonly point?: (isPointedAt: boolean) => void;
 }
 

@@ -14,19 +14,15 @@ const shapes = {
   unequal: svg`<path d="M5 9h14M5 15h14M15.5 4l-7 16" stroke-width="2.6"/>`,
   tear: svg`<path d="m10 2-4 5 4 5-4 5 4 5M18 2l-4 5 4 5-4 5 4 5" stroke-width="1.8"/>`,
   check: svg`<path d="m4 13 5 5L20 6"/>`,
-  close: svg`<path d="m6 6 12 12M18 6 6 18"/>`,
   up: svg`<path d="m5 15 7-7 7 7"/>`,
   undo: svg`<path d="M8 4 3 9l5 5M3 9h11a6 6 0 0 1 0 12h-3"/>`,
   first: svg`<path d="M5 5v14M19 5l-9 7 9 7z"/>`,
   play: svg`<path d="M7 4v16l13-8z" fill="currentColor" stroke-width="1"/>`,
-  pause: svg`<path d="M8 5v14M16 5v14" stroke-width="3.4"/>`,
   violated: svg`<path d="M8 2h8l6 6v8l-6 6H8l-6-6V8z" stroke-width="2"/>
     <path d="M12 7v6M12 17v.1" stroke-width="2.8"/>`,
   held: svg`<path d="M12 2l8 3v7c0 5-4 8.5-8 10-4-1.5-8-5-8-10V5z" stroke-width="2"/>
     <path d="m8.5 12 2.5 2.5 4.5-5"/>`,
 };
 
-export type IconName = keyof typeof shapes;
-
-export const icon = (name: IconName) =>
+export const icon = (name: keyof typeof shapes) =>
   html`<svg class="icon" viewBox="0 0 24 24" aria-hidden="true">${shapes[name]}</svg>`;

@@ -1,7 +1,4 @@
-/**
- * The worker's side of `positionsFrom`. It does without the
- * sandbox and the tracer, which would double its size.
- */
+/** The worker's side of `positionsFrom`. It does without the sandbox and the tracer, which would double its size. */
 
 import { errorMessage } from '../../../grading/course/errors.ts';
 import type { LabDefinitions } from '../lab.ts';

@@ -16,7 +16,7 @@ import { flawedRunner, type Loader, type RunnerFor } from './flawed-runner.ts';
 import type { Replay, Verdict } from './verdict.ts';
 
 /** What a browser can search in a few seconds. A fix that adds a counter can make the search endless. */
-export const FIX_BOUNDS = { states: 500_000, depth: 200, handlers: 50_000 };
+const FIX_BOUNDS = { states: 500_000, depth: 200, handlers: 50_000 };
 
 class TooManyHandlers extends Error {}
 

@@ -2,6 +2,7 @@
 import type { Held } from '../challenge/display.ts';
 import type { Position } from '../challenge/position.ts';
 import { countOfMoves } from '../challenge/progress.ts';
+import { sentence } from '../challenge/sentence.ts';
 import type { Replay, Verdict } from './verdict.ts';
 
 export type Outcome =
@@ -17,7 +18,6 @@ export interface OutcomeWords {
   readonly text: string;
 }
 
-const sentence = (text: string): string => text.replace(/[^.!?]$/, '$&.');
 const listOf = (items: readonly string[]): string => new Intl.ListFormat('en-GB').format(items);
 
 /** `limits`: as in `ChallengeWorld`. `linesBefore`: how many lines the page shows above the player's. */

@@ -2,8 +2,9 @@
 import { html, nothing } from 'lit-html';
 import { ifDefined } from 'lit-html/directives/if-defined.js';
 import type { Move } from '../../../engine/simulator/actions.ts';
+import { isCut } from '../../stage/tear.ts';
 import type { Frame, FrameMessage, FrameNode } from '../frame.ts';
-import { isCut, messageOffers, nodeOffers, type Offer } from '../moves.ts';
+import { messageOffers, nodeOffers, type Offer } from '../moves.ts';
 import type { Player } from './player.browser.ts';
 import { button, keyHint } from './widgets.browser.ts';
 
@@ -35,7 +36,7 @@ export const messageMenu = (player: Player, frame: Frame, message: FrameMessage)
 
 function linkControls(player: Player, frame: Frame, node: string, peers: readonly string[]) {
   const toggle = (label: string, from: string, to: string, oneWay: boolean) => {
-    const isOn = isCut(frame, from, to) && (oneWay || isCut(frame, to, from));
+    const isOn = isCut(frame.cuts, from, to) && (oneWay || isCut(frame.cuts, to, from));
     const move: Move = { kind: isOn ? 'heal' : 'cut', from, to, oneWay };
     const name = oneWay ? `Cut ${from} to ${to}` : `Cut ${from} and ${to} apart`;
     const reason = player.restrictionOn([move])?.reason;
