@@ -4,6 +4,7 @@
  * sentence can be reworded or translated without changing anything else.
  */
 import type { NodeId } from '#contract';
+import { PORTING_ADVICE } from '../base/porting.ts';
 import type { Absence, Awaited, Blame } from './awaited.ts';
 import type { ClientLines } from './client-lines.ts';
 import type { Cycle } from './cycle.ts';
@@ -49,9 +50,9 @@ export interface Evidence extends Blame {
   readonly drawing?: Drawing | undefined;
 }
 
-/** A lab's types are not checked when it is loaded, and until 1.0 the sentence came first. */
+/** In 1.0, the sentence came first. */
 const wrongArguments = (start: string): string =>
-  `A violation takes its data, and then its sentence: new ${start}, sentence).`;
+  `A violation takes its data, and then its sentence: new ${start}, sentence). ${PORTING_ADVICE}`;
 
 /** `new Violation({ facts: [promised.ref, ref], subject: { kind: 'send', path: ['n'] } }, 'a1 breaks its promise.')` */
 export class Violation {

@@ -6,7 +6,8 @@ import { createRequire } from 'node:module';
 import { join, relative, resolve } from 'node:path';
 import { compileFunction } from 'node:vm';
 import type { BuildFailure } from 'esbuild';
-import { CourseError } from '../course/errors.ts';
+import { PORTING_ADVICE } from '../../engine/base/porting.ts';
+import { CourseError, errorMessage } from '../course/errors.ts';
 import { cachedBundle } from '../sandbox/process/bundle-cache.mjs';
 import { kitRoot } from './root.ts';
 
@@ -93,6 +94,8 @@ function loadFrom({ load }: CourseBundle, path: string): Exports {
     return load(path);
   } catch (error) {
     if (error instanceof CourseError) throw error;
-    throw new CourseError(`${path} cannot be loaded: ${error instanceof Error ? error.message : String(error)}`);
+    // A name that the kit no longer exports is undefined, so using it throws a TypeError.
+    const advice = error instanceof TypeError ? `\n${PORTING_ADVICE}` : '';
+    throw new CourseError(`${path} cannot be loaded: ${errorMessage(error)}${advice}`);
   }
 }

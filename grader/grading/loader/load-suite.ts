@@ -1,8 +1,10 @@
 /** Loads the public and the hidden tests of a lab, and validates them. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { PORTING_ADVICE } from '../../engine/base/porting.ts';
 import type { DrawPicture } from '../../engine/trace/picture.ts';
 import type { StageDescription } from '../../engine/trace/stage.ts';
+import { listOf } from '../../engine/trace/text.ts';
 import type { Domain } from '../course/domain.ts';
 import { CourseError } from '../course/errors.ts';
 import type { Features } from '../course/features.ts';
@@ -74,11 +76,26 @@ async function importTests(lab: string, root: string): Promise<Map<string, Expor
   return new Map(paths.map((path, place) => [path, modules[place]]));
 }
 
+/** In a lab's tests/: where a file was in 1.0, and where it is now. */
+const movedFiles = [
+  ['rules/index.ts', 'index.ts'],
+  ['rules/domain.ts', 'worlds/domain.ts'],
+  ['steps.ts', 'steps/index.ts'],
+] as const;
+
+/** These files are optional, so a lab with the old layout would silently lose its steps and its domain. */
+function refuseOldLayout(lab: string, root: string): void {
+  const has = (path: string) => existsSync(join(root, `labs/${lab}/tests`, path));
+  const moves = movedFiles.filter(([old, now]) => has(old) && !has(now)).map(([old, now]) => `${old} to ${now}`);
+  if (moves.length > 0) throw new CourseError(`In labs/${lab}/tests, move ${listOf(moves)}.\n${PORTING_ADVICE}`);
+}
+
 /** Throws a CourseError. */
 export async function loadSuite(lab: string, root: string = courseRoot): Promise<Suite> {
   const manifest = loadManifest(lab, root);
   if (!existsSync(join(root, publicEntry(lab))))
     throw new CourseError(`${publicEntry(lab)} is missing: it must export \`publicTests\`.`);
+  refuseOldLayout(lab, root);
   const picturePath = pictureEntry(lab, root);
   const stagePath = stageEntry(lab, root);
   const paths = [...suiteEntries(lab, root), ...drawingEntries(lab, root)];

@@ -2,6 +2,7 @@ import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { courseOf, type Files, manifest, propertyTest, tiny } from '#dev/tiny-course';
+import { PORTING_ADVICE } from '../../engine/base/porting.ts';
 import { CourseError, UsageError } from '../course/errors.ts';
 import { sourceHash, suiteHash } from './hash.ts';
 import { labFolders, listLabs, resolveLab } from './labs.ts';
@@ -384,6 +385,16 @@ describe('suites and variants', () => {
   ])('%s', async (text, words) => {
     const root = courseOf(tiny({ 'labs/03-tiny/tests/public.suite.ts': text }));
     expect(await refusal(() => loadSuite(LAB, root))).toBe(`CourseError: ${words}`);
+  });
+
+  test.each([
+    ['tests/steps.ts', '', 'In labs/03-tiny/tests, move steps.ts to steps/index.ts.'],
+    ['tests/public.suite.ts', "import { steps } from '#course'; steps.wait(1);", 'public.suite.ts cannot be loaded'],
+    ['tests/public.suite.ts', "import { Violation } from '#course'; new Violation('No.', 1, 2);", 'takes its data'],
+  ])('a lab for 1.0 is sent to the changelog: %s %s', async (path, text, words) => {
+    const refused = await refusal(() => loadSuite(LAB, courseOf(tiny({ [`labs/03-tiny/${path}`]: text }))));
+    expect(refused).toContain(words);
+    expect(refused).toContain(PORTING_ADVICE);
   });
 
   test('invalid variants and alternatives', async () => {

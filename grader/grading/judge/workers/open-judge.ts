@@ -244,10 +244,10 @@ async function openPool(
   { silentSecondsMax, workerEntry }: JudgeOptions,
 ): Promise<WorkerPool> {
   const manifest = loadManifest(lab);
-  const [guest, judge] = await Promise.all([
-    bundleFor(lab, 'guest', guestEntry),
-    bundleFor(lab, 'judge', workerEntry ?? judgeEntry),
-  ]);
+  const bundles = [bundleFor(lab, 'guest', guestEntry), bundleFor(lab, 'judge', workerEntry ?? judgeEntry)] as const;
+  // Wait for both even if one fails, because esbuild prints a stack trace if we exit in the middle of a build.
+  await Promise.allSettled(bundles);
+  const [guest, judge] = await Promise.all(bundles);
   const key = bundlesKeyOf([guest.code, judge.code], manifest);
   const cancelled = new SharedArrayBuffer(4);
   const patience = silentSecondsMax === undefined ? {} : { silentSecondsMax };
