@@ -8,6 +8,7 @@ import { lockstepIn } from '#dev/course-folder';
 import { basesOf, rulesOf } from '../../grading/course/rules-of.ts';
 import type { Asked } from '../../grading/judge/api.ts';
 import { officialKeyOf, officialSeed } from '../../grading/judge/lab/official.ts';
+import { MINOR_POINTS_MAX } from '../../grading/judge/lab/own-nodes.ts';
 import type { GradeReport } from '../../grading/judge/report.ts';
 import { gradeLocally } from '../../grading/judge/workers/grade-locally.ts';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
@@ -39,7 +40,12 @@ export async function pointsOfLab(lab: string) {
     };
     return [part.id, scoring];
   });
-  return { safetyCap: manifest.safetyCap ?? 'default', parts: Object.fromEntries(parts) };
+  return {
+    safetyCap: manifest.safetyCap ?? 'default',
+    capsOnlyWithHarm: [...new Set(rules.filter((rule) => rule.capsOnlyWithHarm).map(({ id }) => id))].sort(),
+    minorPointsMax: MINOR_POINTS_MAX,
+    parts: Object.fromEntries(parts),
+  };
 }
 
 export function someSecretSeeds(): number[] {
