@@ -27,11 +27,11 @@ function tierOf(file: string): 'kit' | 'system' | 'slow' {
 }
 
 /**
- * A file that mocks or stubs anything, itself or through these two fixtures, gets a process of its own. The others
- * share one, because most take less time to run than the grader takes to load.
+ * A file that mocks or stubs anything, itself or through `fake-class`, gets a process of its own. The others share one,
+ * because most take less time to run than the grader takes to load. So a test that fakes timers must restore them.
  */
 const needsIsolation = (file: string): boolean =>
-  /\bvi\.(mock|doMock|spyOn|stub|useFake)|failing-writes|fake-class/.test(readFileSync(join(root, file), 'utf8'));
+  /\bvi\.(mock|doMock|spyOn|stub)|fake-class/.test(readFileSync(join(root, file), 'utf8'));
 
 /**
  * Lets Node load the modules. Vite's module runner, which mocks need, turns every use of an import into a call of a
