@@ -113,6 +113,8 @@ test.each([
   'lockstep-records-LAPTOP.json',
   'adjustments.sync-conflict-20270301-120000-ABCDEFG.csv',
   'marks (conflicted copy).csv',
+  'adjustments (1).csv',
+  'marks(2).csv',
 ])('%s stops a command', async (name) => {
   const folder = makeTempFolder();
   for (const it of ['lockstep-records.json', 'adjustments-section-2.csv']) writeFile(join(folder, it), '');

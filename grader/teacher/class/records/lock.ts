@@ -172,7 +172,7 @@ function ignoringErrors(act: () => void): boolean {
  */
 function refuseConflicts(folder: string): void {
   const copy = namesIn(folder).find((it) =>
-    /^lockstep-records.+\.json$|^(adjustments|marks).*conflict.*\.csv$/i.test(it),
+    /^lockstep-records.+\.json$|^(adjustments|marks)(.*conflict.*| ?\(\d+\))\.csv$/i.test(it),
   );
   if (copy === undefined) return;
   throw new UsageError(
