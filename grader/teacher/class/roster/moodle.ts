@@ -4,6 +4,7 @@
  * other options, grade, maximum grade, whether it can be changed, time of submission, time of grading, comments.
  */
 import { UsageError } from '../../../grading/course/errors.ts';
+import type { Time } from '../../course/time.ts';
 import { csvOf, numberIn, type Table } from '../csv.ts';
 import { moodleTime } from './moodle-time.ts';
 import type { Member, Roster, Sheet, Timing } from './roster.ts';
@@ -74,14 +75,15 @@ export function moodleRoster({ shown, head, rows }: Table): Roster | undefined {
   const groupColumn = columns
     .slice(status + 1, gradeColumn)
     .find((it) => everyCell(it, Boolean) && !everyCell(it, isTime));
-  // These three appear if anybody's dates are overridden: when submissions open, are due, and close.
+  // If anybody's dates are overridden, Moodle adds all three of these: when submissions open, are due, and close.
   const hasDates = [1, 2, 3].every(
     (n) => status + n < gradeColumn && everyCell(status + n, (it) => it === '' || isTime(it)),
   );
-  const dues = hasDates ? cellsOf(status + 2) : [];
-  const countOf = (due: string) => dues.filter((it) => it === due).length;
-  const usualDue = dues.toSorted((a, b) => countOf(b) - countOf(a))[0];
-  const members = rows.map(({ cells }): Member => {
+  const dues = hasDates ? cellsOf(status + 2).map((it) => moodleTime(it)) : [];
+  // The assignment's own date is no extension. It need not be the commonest, since a large group may have an override.
+  const earliestDue = Math.min(...dues.flatMap((it) => it?.clock ?? []));
+  const ownDues = dues.map((it) => (it?.clock === earliestDue ? undefined : it));
+  const members = rows.map(({ cells }, nth): Member => {
     const identifier = cells[0] ?? '';
     const name = cells[status > 1 ? 1 : 0] ?? ''; // blind marking hides the names
     const platformId = identifier.replace(/^\D+/, '');
@@ -91,11 +93,7 @@ export function moodleRoster({ shown, head, rows }: Table): Roster | undefined {
       aliases: identityColumns.flatMap((it) => (it !== id && cells[it]) || []),
       platformId,
       group: cells[groupColumn ?? -1] || undefined,
-      ...timingFromStatus(
-        cells[status] ?? '',
-        cells[handedInColumn] ?? '',
-        hasDates && cells[status + 2] !== usualDue ? cells[status + 2] : '',
-      ),
+      ...timingFromStatus(cells[status] ?? '', cells[handedInColumn] ?? '', ownDues[nth]),
       entry: {
         keys: [identifier, name],
         grade: cells[gradeColumn] || undefined,
@@ -122,15 +120,16 @@ export function moodleRoster({ shown, head, rows }: Table): Roster | undefined {
 }
 
 /** A status: "Draft (not submitted)", "Submitted for grading - 2 days late", "… - Extension granted until: DATE". */
-function timingFromStatus(status: string, time: string, ownDue = ''): Timing {
+function timingFromStatus(status: string, time: string, ownDue: Time | undefined): Timing {
   const [state = '', ...remarks] = status.split(' - ');
   const isDraft = /[(（]/.test(state);
   const isHandedIn = /\d/.test(time);
+  const extensions = [...remarks.map((it) => moodleTime(it)), ownDue].filter((it) => it !== undefined);
   return {
     submitted: moodleTime(time),
     isDraft,
     isUnsubmitted: !isHandedIn,
     isLate: isHandedIn && !isDraft && remarks.some((it) => /\d/.test(it) && !/\d{4}/.test(it)),
-    extension: [...remarks, ownDue].flatMap((it) => moodleTime(it) ?? []).sort((a, b) => b.clock - a.clock)[0],
+    extension: extensions.sort((a, b) => b.clock - a.clock)[0],
   };
 }

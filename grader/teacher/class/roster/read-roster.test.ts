@@ -66,6 +66,17 @@ test('a worksheet may have hidden names, a marking workflow, online text and no 
   expect(() => read(head + row.replace('50.00', '"Fail\nPass"'))).toThrow('choose the grade type "Point"');
 });
 
+test("a student's own due date counts, even if most of the class has it", () => {
+  const head = 'Identifier,Status,Opens,Due,Closes,Grade,Maximum,Changeable,Submitted,Graded';
+  const later = 'Friday, 6 November 2026, 12:00 PM';
+  // The cell is empty if an override changes only the other dates.
+  const rows = [later, later, 'Monday, 2 November 2026, 12:00 PM', ''].map(
+    (due, nth) => `Participant ${nth},No submission,,"${due}",,,50.00,Yes,-,-`,
+  );
+  const { members } = read([head, ...rows].join('\n'));
+  expect(members.map(lineOf)).toEqual(['0 until 2026-11-06 12:00', '1 until 2026-11-06 12:00', '2', '3']);
+});
+
 test('a plain roster may have columns for one lab', () => {
   const { members } = read(
     'Name;Email;Group;Group 00;Submitted 00;Submitted 01\nAda;a@x;G;H;2027-03-01 9:05;2027-04-01\n',
