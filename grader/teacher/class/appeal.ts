@@ -25,7 +25,7 @@ import { type Score, testedOf } from './results/result.ts';
 import { type GradedProgram, programIn } from './results/review.ts';
 import { takeFileName } from './submissions/submission.ts';
 
-export const APPEALS = 'appeals';
+const APPEALS = 'appeals';
 
 /** Without the optional fields, the files were not kept, and have been read from the uploads again. */
 export type CountedProgram = Pick<GradedProgram, 'handIn' | 'seedId'> & Partial<GradedProgram>;

@@ -133,7 +133,7 @@ export function sourceOfMoves(moves: readonly string[], { exams }: ExamRecord): 
 }
 
 /** A sentence, if that is an exam other than `own`. */
-export function traceMoves(moves: readonly string[], record: ExamRecord, own?: StudentExam): string[] {
+function traceMoves(moves: readonly string[], record: ExamRecord, own?: StudentExam): string[] {
   const source = sourceOfMoves(moves, record);
   if (source === undefined || source === own) return [];
   return [`Its moves have the node numbers from the exam of ${nameAndId(source)}.`];
