@@ -181,7 +181,7 @@ test('an upload with a misspelled name is offered to the closest name first, and
   expect(printed).toMatch(
     /No name on the roster is closer to Zoe Mueller than theirs.* 00,s4,upload,Zoe Mueller,REASON/,
   );
-  expect(read('00/review.txt').match(/00,\w+,upload/g)).toEqual(['00,s4,upload', '00,s3,upload']);
+  expect(read('00/review.txt').match(/00,s\d,upload/g)).toEqual(['00,s4,upload', '00,s3,upload']);
   expect(read('00/review.txt')).toContain('the name is closest to Zoë Müller (s4).');
   expect(await run('gradebook')).toMatch(/Gus Olsen pending .* pending/);
 });

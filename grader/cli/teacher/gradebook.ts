@@ -91,7 +91,7 @@ async function writeAndReport(source: TermSource, out: string, args: GradebookAr
     ...(stale.length === 0
       ? []
       : [
-          `Grades or their explanations in ${stale.join(', ')} have changed. ` +
+          `The grades or the adjustments in ${stale.join(', ')} have changed. ` +
             'Run `class` again to update the feedback and the exports.',
         ]),
   ];

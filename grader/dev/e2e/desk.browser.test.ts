@@ -101,6 +101,10 @@ test('the class has whoever needs a decision first, and an upload is confirmed w
   await expectText('tbody').toMatch(/^Zoë Müller s3 00: similar name .*<img src=x onerror=alert\(1\)> Young/);
   expect(await accessibilityViolations(page)).toEqual([]);
   await page.getByRole('link', { name: '00: similar name' }).click();
+  await press('dismiss it');
+  await page.keyboard.type('A mistake\n');
+  await expectText('.case').toMatch(/upload batch \d\/Zoe Mueller for nobody/);
+  await press('Undo upload');
   await press(/Zoe Mueller/);
   await page.keyboard.type('Misspelled\n');
   await expectText('.case').toContain('counts once you update the lab');

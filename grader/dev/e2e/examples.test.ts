@@ -61,7 +61,7 @@ describe("the gradebook's reference", () => {
   });
 
   test('its marks, roster and adjustments can be read', () => {
-    const [marks, roster, confirmation, adjustments, ...untested] = examplesIn(guide, 'csv');
+    const [marks, roster, confirmation, dismissal, adjustments, ...untested] = examplesIn(guide, 'csv');
     expect(untested).toEqual([]);
     const students = ['ada', 'bob', 'cy'].map((name) => ({ name, id: `${name}@example.edu`, aliases: [] }));
     const exam = { name: 'exam', weight: 30, outOf: 60, file: fileWith(marks) };
@@ -73,11 +73,12 @@ describe("the gradebook's reference", () => {
     );
     expect(members.map(({ id, group }) => `${id}: ${group}`)).toEqual(['ada: Team Rocket', 'bob: Team Rocket']);
     const due = parseTime('2027-02-07 23:59');
-    const kinds = readAdjustments(fileWith(`${adjustments?.trim()}\n${confirmation}`), 'adjustments.csv', undefined, {
+    const lines = [adjustments, confirmation, dismissal];
+    const kinds = readAdjustments(fileWith(lines.map((it) => it?.trim()).join('\n')), 'adjustments.csv', undefined, {
       '01': due,
       '05': due,
     }).map(({ kind }) => kind);
-    expect(kinds).toEqual(['override', 'extension', 'submitted', 'points', 'comment', 'excuse', 'upload']);
+    expect(kinds).toEqual(['override', 'extension', 'submitted', 'points', 'comment', 'excuse', 'upload', 'dismissal']);
   });
 });
 

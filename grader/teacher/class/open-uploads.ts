@@ -8,7 +8,7 @@ import { isWithin, shownFrom } from '../../student/hand-in/files.ts';
 import { type Assignment, assignmentOf } from '../course/assignments.ts';
 import { type CourseFile, loadCourseFile } from '../course/course-file.ts';
 import type { Time } from '../course/time.ts';
-import { type Adjustment, adjustmentsFor, prevailingAdjustment } from './gradebook/adjustments.ts';
+import { type Adjustment, adjustmentsFor, dismissalsFor, prevailingAdjustment } from './gradebook/adjustments.ts';
 import { type Terms, termsOf } from './gradebook/lateness.ts';
 import { readAdjustments } from './gradebook/read-adjustments.ts';
 import { adjustmentsIn, isSavedFor, savedIn } from './gradebook/saved.ts';
@@ -21,7 +21,7 @@ import type { Source } from './submissions/batch.ts';
 import { type Collected, collect } from './submissions/collect.ts';
 import type { Attempt, Platform } from './submissions/layouts.ts';
 import { ownersOn } from './submissions/owners.ts';
-import type { Claims, Submission } from './submissions/submission.ts';
+import type { Claim, Claims, Submission } from './submissions/submission.ts';
 
 /** Paths are as the user typed them. */
 export interface UploadOptions {
@@ -53,6 +53,7 @@ export interface OpenUploads extends Collected {
   readonly adjustmentsFile: string;
   /** By student id. */
   readonly adjustments: ReadonlyMap<string, readonly Adjustment[]>;
+  readonly dismissals: readonly Claim[];
   readonly terms: Terms;
   readonly remembered: Remembered;
   /** Whether the last run read batches that this one does not. */
@@ -119,7 +120,8 @@ export async function openUploads(
     });
     return new Map(entries);
   };
-  const collected = await collect(sources, { assignment, rosterFor, claimsOf });
+  const dismissals = dismissalsFor(assignment.name, all);
+  const collected = await collect(sources, { assignment, rosterFor, claimsOf, dismissals });
 
   const batches = sources.map(({ path, layout }) => ({ path: relative(out, path), layout }));
   const others = [rosterFile ?? course?.roster ?? [], course?.marks.map((it) => it.file) ?? []].flat();
@@ -130,6 +132,7 @@ export async function openUploads(
     out,
     adjustmentsFile: file,
     adjustments: adjustmentsFor(assignment.name, collected.submissions, all),
+    dismissals,
     terms,
     remembered: {
       batches,

@@ -153,6 +153,25 @@ test('the class has flags for what needs a person, and a student has the remedy'
   expect(desk.program({ lab: '00', id: 's3' })).toContainEqual(['client.ts', '70']);
 });
 
+test('an upload from nobody in the class can be dismissed, and that can be undone', async () => {
+  const roster = 'id,name,submitted\nada,Ada,2026-10-09\nbob,Bob,2026-10-09\ns4,Gus Olsen,';
+  const { root, desk } = await newCourse({ 'roster.csv': roster, ...uploads('lab', { sample: 70 }) });
+  const state = () => {
+    const { rows, labs } = desk.overview();
+    return [rows[2]?.cells[0], rows[2]?.flags[0]?.label, labs[0]?.isStale, labs[0]?.strays.join()];
+  };
+  const gus = openTab(desk, 's4');
+  expect(gus.column()?.lab?.concerns[1]?.line).toMatchObject({ student: 'nobody', kind: 'upload', value: 'sample' });
+  await gus.add('upload', 'sample', 'nobody');
+  expect(state()).toEqual(['pending', 'waits for the update', true, 'sample']);
+  await graded(root, lab);
+  expect(state()).toEqual(['missing', 'no upload', false, '']);
+  await openTab(desk, 'ada').undo(0);
+  expect(state()).toEqual(['missing', 'waits for the update', true, '']);
+  await graded(root, lab);
+  expect(state()).toEqual(['pending', 'whose upload?', false, 'sample']);
+});
+
 test('a second upload is offered to its closest name, and its time can be entered before the update', async () => {
   const roster = 'id,name\nada,"Lovelace, Ada"\nbob,"Stone, Robert"';
   const { root, desk } = await newCourse({ 'roster.csv': roster });

@@ -85,8 +85,7 @@ export function overviewRows({ rows, labs, columns }: Term): OverviewRow[] {
   });
 }
 
-const isLabStale = (saved: SavedClass, { stale, rows }: Term): boolean =>
-  stale.includes(columnTitle(saved)) || rows.some((row) => awaitsRegrade(row, saved));
+const isLabStale = (saved: SavedClass, { stale }: Term): boolean => stale.includes(columnTitle(saved));
 
 export function labSummaries(term: Term, cwd: string, offer: Offer): LabSummary[] {
   return term.labs.map((saved) => {

@@ -1,7 +1,7 @@
 /** A student's adjustments for one lab, and the form that adds one. */
 import { html, nothing } from 'lit-html';
 import { live } from 'lit-html/directives/live.js';
-import type { AdjustmentEdit, LabWork, Line, StudentPage } from './api.ts';
+import { type AdjustmentEdit, type LabWork, type Line, NOBODY, type StudentPage } from './api.ts';
 import { type Host, onSubmit } from './host.browser.ts';
 
 interface Kind {
@@ -63,7 +63,7 @@ export class AdjustmentForm {
 
   /** Fills in the form, and leaves the rest to the teacher. */
   suggest(line: Partial<Line>): void {
-    this.draft = { ...blank, ...line, student: '' };
+    this.draft = { ...blank, ...line, student: line.student === NOBODY ? NOBODY : '' };
     this.host.draw();
     const isComplete = this.draft.value !== '' || kinds[this.draft.kind]?.value === undefined;
     document.querySelector<HTMLElement>(`.adjustment-form [name=${isComplete ? 'reason' : 'value'}]`)?.focus();
@@ -81,7 +81,7 @@ export class AdjustmentForm {
     return html`<li>
       <span><b>${what}</b>${isOwn ? '' : ` for ${scope}`}<br>${reason}</span>
       <button type="button" aria-label="Undo ${what}" @click=${() => this.apply({ remove: nth })}>
-        Undo${isOwn ? '' : ` for ${scope}`}</button>
+        Undo${isOwn || whom === NOBODY ? '' : ` for ${scope}`}</button>
     </li>`;
   }
 
@@ -89,7 +89,8 @@ export class AdjustmentForm {
     const { draft } = this;
     const { value, effect } = kinds[draft.kind] as Kind; // the menu has no others
     const edit = ({ target }: { target: HTMLInputElement }) => {
-      this.draft = { ...draft, ...(target.name === 'kind' && { value: '' }), [target.name]: target.value };
+      const forOtherKind = { value: '', student: draft.student === NOBODY ? '' : draft.student };
+      this.draft = { ...draft, ...(target.name === 'kind' && forOtherKind), [target.name]: target.value };
       this.host.draw();
     };
     const submit = onSubmit(async () => {
@@ -104,11 +105,12 @@ export class AdjustmentForm {
       ['', student.name],
       ...(group === undefined ? [] : [[group, `the group ${group}`]]),
       ['*', 'everyone'],
+      ...(draft.kind === 'upload' ? [[NOBODY, 'nobody: dismiss it']] : []),
     ];
     const valueField = html`<label>${value?.[0]}<input name="value" required autocomplete="off"
       placeholder=${value?.[1] ?? ''}
       list=${draft.kind === 'upload' ? 'uploads' : nothing} .value=${live(draft.value)}></label>`;
-    const reasonField = html`<label>Reason, which the student sees
+    const reasonField = html`<label>${draft.student === NOBODY ? 'Reason' : 'Reason, which the student sees'}
       <input name="reason" required .value=${live(draft.reason)}></label>`;
     return html`<form class="adjustment-form" @input=${edit} @submit=${submit}>
       <label>Adjustment<select name="kind">

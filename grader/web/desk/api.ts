@@ -63,7 +63,7 @@ export interface LabSummary {
   readonly title: string;
   /** Whether its feedback and exports lack a change. */
   readonly isStale: boolean;
-  /** The uploads that count for nobody on the roster. */
+  /** The uploads that count for nobody on the roster, and have not been dismissed. */
   readonly strays: readonly string[];
   /** About returning its feedback. */
   readonly advice: string | undefined;
@@ -115,7 +115,7 @@ export interface LabWork {
   readonly submitted: string | undefined;
   readonly due: string | undefined;
   readonly isLate: boolean;
-  /** Whether another upload has been chosen since the lab was last updated. */
+  /** Whether an upload has been chosen or dismissed since the lab was last updated. */
   readonly awaitsRegrade: boolean;
   /** `line`: an adjustment that would settle it. The text then ends where a button for that can go on. */
   readonly concerns: readonly { readonly heading: string; readonly text: string; readonly line: Line | undefined }[];
@@ -151,7 +151,10 @@ export interface SimilarProgram {
   readonly places: readonly (readonly [string, string])[];
 }
 
-/** A line of the adjustments, as it is written. `student`: an id, a name, a group or *. */
+/** The `student` in a line of the kind `upload` that dismisses an upload, because it is from nobody in the class. */
+export const NOBODY = 'nobody';
+
+/** A line of the adjustments, as it is written. `student`: an id, a name, a group, * or `NOBODY`. */
 export interface Line {
   readonly student: string;
   readonly kind: string;

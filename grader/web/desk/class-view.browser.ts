@@ -54,7 +54,7 @@ export class ClassView implements View {
       const unowned = html`<li class="card warning"><details>
         <summary><b>Lab ${name}:</b> ${plural(strays.length, 'upload counts', 'uploads count')} for nobody</summary>
         <ul>${strays.map((it) => html`<li>${it}</li>`)}</ul>
-        To count one, open its owner's page and choose it there.
+        To count one, open its owner's page and choose it there. To dismiss one, choose it for "nobody" on any page.
       </details></li>`;
       return [isStale ? stale : nothing, strays.length > 0 ? unowned : nothing];
     });

@@ -3,15 +3,16 @@ import { html, nothing } from 'lit-html';
 import { keyed } from 'lit-html/directives/keyed.js';
 import { listing } from '../report/listing.browser.ts';
 import { AdjustmentForm } from './adjustment-form.browser.ts';
-import type {
-  AdjustmentEdit,
-  Files,
-  LabWork,
-  Line,
-  PartCalculation,
-  SimilarProgram,
-  StudentColumn,
-  StudentPage,
+import {
+  type AdjustmentEdit,
+  type Files,
+  type LabWork,
+  type Line,
+  NOBODY,
+  type PartCalculation,
+  type SimilarProgram,
+  type StudentColumn,
+  type StudentPage,
 } from './api.ts';
 import { rowDetails } from './assessment-view.browser.ts';
 import { call, capitalised, type Host, hrefOf, jobButton, type View } from './host.browser.ts';
@@ -128,7 +129,7 @@ export class StudentView implements View {
 
   private concerns({ concerns, awaitsRegrade }: LabWork) {
     if (awaitsRegrade)
-      return html`<p class="card won">Your choice of upload is saved, and counts once you update the lab.</p>`;
+      return html`<p class="card won">Your decision about the upload is saved, and counts once you update the lab.</p>`;
     return [...new Set(concerns.map(({ heading }) => heading))].map((heading) => {
       const items = concerns
         .filter((it) => it.heading === heading)
@@ -206,7 +207,8 @@ export class StudentView implements View {
 }
 
 /** It continues the text of a concern. */
-function remedyLabel({ kind, value }: Line): string {
+function remedyLabel({ student, kind, value }: Line): string {
+  if (student === NOBODY) return 'dismiss it';
   if (kind === 'upload') return value === '' ? 'choose the upload' : `choose ${value}`;
   if (kind === 'submitted') return value === '' ? 'enter the time' : `set the time: ${value}`;
   if (kind === 'override') return value === '' ? 'set the grade' : `set the grade to ${value}`;

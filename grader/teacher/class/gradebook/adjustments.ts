@@ -28,7 +28,10 @@ export type Decision =
   | { readonly kind: 'upload'; readonly path: string }
   | { readonly kind: 'comment'; readonly text: string };
 
-export type Adjustment = Decision & {
+/** A line of the kind `upload` whose student is `NOBODY`. It concerns everyone, since anyone may be waiting for it. */
+type Dismissal = { readonly kind: 'dismissal'; readonly path: string };
+
+export type Adjustment = (Decision | Dismissal) & {
   /** "adjustments.csv:7" */
   readonly place: string;
   /** Its name: "05", "09A". */
@@ -88,5 +91,9 @@ export function adjustmentsFor(assignment: string, students: readonly Named[], a
 /** The adjustment of these kinds that takes precedence. */
 export const prevailingAdjustment = <K extends Adjustment['kind']>(own: readonly Adjustment[], ...kinds: K[]) =>
   own.findLast((it): it is Adjustment & { kind: K } => kinds.some((kind) => kind === it.kind));
+
+/** The lines that say that an upload is from nobody in the class. */
+export const dismissalsFor = (assignment: string, all: readonly Adjustment[]) =>
+  all.filter((it) => it.kind === 'dismissal').filter((it) => it.assignment === assignment);
 
 export const withFullStop = (text: string): string => (/[.?!。]$/.test(text) ? text : `${text}.`);

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { UsageError } from '../../../grading/course/errors.ts';
 import { shownFrom } from '../../../student/hand-in/files.ts';
-import type { AdjustmentEdit, Line } from '../../../web/desk/api.ts';
+import { type AdjustmentEdit, type Line, NOBODY } from '../../../web/desk/api.ts';
 import { columnOf, normalText, readTable, type Table, tableText } from '../csv.ts';
 import { hashOf } from '../grading/version.ts';
 import { writeDurably } from '../records/durable.ts';
@@ -68,14 +68,15 @@ export function editAdjustments(source: TermSource, { lab, id, version, change }
 }
 
 function rowFor(line: Line, saved: SavedClass, { head, rows }: Table) {
-  if (line.kind === 'upload') assertIsUpload(line.value, saved);
+  if (line.kind === 'upload') assertIsUpload(line, saved);
   const values = new Map(Object.entries({ ...line, lab: saved.assignment.name }));
   const cells = head.map((title) => normalText(values.get(title.toLowerCase()) ?? ''));
   return { line: (rows.at(-1)?.line ?? 1) + 1, cells };
 }
 
 /** Otherwise only the next run of `class` would find the mistake. */
-function assertIsUpload(path: string, saved: SavedClass): void {
+function assertIsUpload({ student, value: path }: Line, saved: SavedClass): void {
+  if (student === NOBODY && saved.skipped?.some((label) => isBelow(label, path))) return;
   const uploads = reviewIn(saved.out, saved)?.uploads;
   if (uploads !== undefined && !uploads.some((label) => isBelow(label, path)))
     throw new UsageError(`There is no upload "${path}". Choose one from the list.`);

@@ -1,5 +1,6 @@
 /** Turns the points from the tests into a grade, by applying the late policy and the adjustments. */
 import { plural } from '../../../views/reports/style.ts';
+import { NOBODY } from '../../../web/desk/api.ts';
 import { formatTime } from '../../course/time.ts';
 import { csvOf } from '../csv.ts';
 import type { Member } from '../roster/roster.ts';
@@ -97,11 +98,11 @@ export function decisionOf(own: readonly Adjustment[]): string {
 export function gradeOf(work: Work, terms: Terms, own: readonly Adjustment[]): Grade {
   const { score, byHand } = work;
   const doubts: Grade['doubts'][number][] = [];
-  const advise = (kind: Doubt, text: string, remedy: Adjustment['kind'], value: string) =>
+  const advise = (kind: Doubt, text: string, remedy: Adjustment['kind'], value: string, student = work.id) =>
     doubts.push({
       kind,
       text: `${text} ${ADD_THIS}`,
-      line: csvOf([[terms.name, work.id, remedy, value, 'REASON']]).trim(),
+      line: csvOf([[terms.name, student, remedy, value, 'REASON']]).trim(),
     });
   const comments = own.flatMap((it) => (it.kind === 'comment' ? `Comment: ${withFullStop(it.text)}` : []));
   const lateness = latenessOf(score === 'missing' ? { extension: work.extension } : work, terms, own);
@@ -187,12 +188,16 @@ export function gradeOf(work: Work, terms: Terms, own: readonly Adjustment[]): G
       advise('another', `No name on the roster is closer to ${path} than theirs. To count it instead,`, 'upload', path);
     if (work.guesses === undefined) advise('another', `To keep ${work.upload},`, 'upload', work.upload);
   }
+  const adviseIfNotTheirs = (kind: Doubt, paths: readonly string[]) => {
+    const [path = '', another] = paths;
+    if (another === undefined) advise(kind, 'If it is from nobody in the class,', 'upload', path, NOBODY);
+    else advise(kind, 'If one of them is from nobody in the class,', 'upload', 'PATH', NOBODY);
+    advise(kind, 'If you know that they handed in nothing,', 'override', '0');
+  };
   if (work.guesses !== undefined && score === 'missing') {
-    advise(
+    adviseIfNotTheirs(
       'guessed',
-      "If it is another student's, write their id instead. If it is from nobody in the class,",
-      'override',
-      '0',
+      work.guesses.map(({ path }) => path),
     );
     return conclude('pending');
   }
@@ -219,7 +224,7 @@ export function gradeOf(work: Work, terms: Terms, own: readonly Adjustment[]): G
     const others = work.unclaimed.filter((path) => !closest.includes(path));
     const paths = others.slice(0, 3).join(' or ');
     if (others.length > 0) advise(kind, `If ${paths} is theirs,`, 'upload', others.length === 1 ? paths : 'PATH');
-    advise(kind, 'If they handed in nothing, move that upload away, or', 'override', '0');
+    adviseIfNotTheirs(kind, work.unclaimed);
     return conclude('pending');
   }
   if (score === 'missing' && (work.submitted === undefined || work.isDraft)) {

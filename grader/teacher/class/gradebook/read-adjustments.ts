@@ -4,6 +4,7 @@ import { UsageError } from '../../../grading/course/errors.ts';
 import { resolveLab } from '../../../grading/loader/labs.ts';
 import { loadManifest } from '../../../grading/loader/load-manifest.ts';
 import { withParts } from '../../../grading/loader/student-copy.ts';
+import { NOBODY } from '../../../web/desk/api.ts';
 import { labAndPart } from '../../course/assignment-name.ts';
 import { type Assignment, assignmentOf } from '../../course/assignments.ts';
 import type { CourseFile } from '../../course/course-file.ts';
@@ -69,7 +70,7 @@ export function parseAdjustments(table: Table, course: CourseFile | undefined, t
   const columns = COLUMNS.map((name) => columnOf(table, name));
   if (columns.includes(-1)) throw new UsageError(`${shown}:1: The first line must be ${COLUMNS.join(',')}`);
   const assignments = new Map<string, Assignment>();
-  return readRows(table, (cells, place) => {
+  return readRows(table, (cells, place): Adjustment => {
     const [lab = '', student = '', word = '', value = '', reason = ''] = columns.map((it) =>
       normalText(cells[it] ?? ''),
     );
@@ -87,7 +88,10 @@ export function parseAdjustments(table: Table, course: CourseFile | undefined, t
     if (mistake !== undefined) throw new UsageError(mistake);
     if (decision.kind === 'override' && (decision.bonus ?? 0) > maximumBonus(assignment))
       throw new UsageError(`The bonus in lab ${assignment.name} is at most ${maximumBonus(assignment)}.`);
-    return { ...decision, place, assignment: assignment.name, student, reason };
+    const line = { place, assignment: assignment.name, student, reason };
+    if (decision.kind === 'upload' && student.toLowerCase() === NOBODY)
+      return { ...line, kind: 'dismissal', path: decision.path, student: '*' };
+    return { ...decision, ...line };
   });
 }
 

@@ -4,6 +4,7 @@
  */
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { UsageError } from '../../../grading/course/errors.ts';
 import { shownFrom } from '../../../student/hand-in/files.ts';
 import type { CourseFile } from '../../course/course-file.ts';
@@ -13,7 +14,7 @@ import type { Recorded, SavedStudent } from '../records/records.ts';
 import { readRecords, withSnapshot } from '../records/store.ts';
 import { readRoster } from '../roster/read-roster.ts';
 import { byNameAndId, idsOf, type Member, type Sheet } from '../roster/roster.ts';
-import { prevailingAdjustment } from './adjustments.ts';
+import { dismissalsFor, prevailingAdjustment } from './adjustments.ts';
 import { type Grade, rounded } from './grade.ts';
 import { readMarks, studentAmong } from './marks.ts';
 import { addGrades, type Person, peopleIn } from './people.ts';
@@ -77,7 +78,7 @@ export interface Term {
   readonly ungraded: readonly string[];
   /** The files that show why grades are pending, as the user knows them. */
   readonly pendingIn: readonly string[];
-  /** The titles of the labs whose feedback and exports no longer have these grades. */
+  /** The titles of the labs whose feedback and exports no longer have these grades, or lack a choice of upload. */
   readonly stale: readonly string[];
   /** A lab's folder of results → the grades of its class. */
   readonly classes: ReadonlyMap<string, readonly Recorded[]>;
@@ -127,6 +128,7 @@ export function termOf(
   const sum = weights.reduce((a, b) => a + b) || 1;
   const pending = columns.filter(({ grades }) => grades.some((it) => it?.status === 'pending'));
   const isStale = (saved: SavedClass) => {
+    if (haveDismissalsChanged(saved) || students.some((it) => awaitsRegrade(it, saved))) return true;
     const told = new Map<object, string>(saved.students.map((it) => [it.work, it.told]));
     return gradesIn(saved, people).some(({ work, grade }) => told.get(work) !== gradeHash(grade));
   };
@@ -220,10 +222,22 @@ export function labNamed(word: string, labs: readonly SavedClass[]): SavedClass 
   throw new UsageError(`There are no results for lab "${word}". These labs have some: ${graded || 'none'}.`);
 }
 
-/** Whether an adjustment has changed which upload counts for the student, and `class` has not graded that one yet. */
-export function awaitsRegrade({ saved, adjustments }: TermRow, { assignment, review }: SavedClass): boolean {
+/** Whether an upload has been dismissed since the last run of `class`, or such a line has been removed. */
+function haveDismissalsChanged({ assignment, adjustments, dismissed = [] }: SavedClass): boolean {
+  const paths = dismissalsFor(assignment.name, adjustments).map(({ path }) => path);
+  return !isDeepStrictEqual(new Set(paths), new Set(dismissed));
+}
+
+/** Whether an adjustment has changed which upload counts or may count for the student, and `class` has not seen it. */
+export function awaitsRegrade(
+  { saved, adjustments }: Pick<TermRow, 'saved' | 'adjustments'>,
+  lab: SavedClass,
+): boolean {
+  const { assignment, review } = lab;
+  const student = saved.get(assignment.name);
+  if (student?.work.score === 'missing' && haveDismissalsChanged(lab)) return true;
   const claim = prevailingAdjustment(adjustments.get(assignment.name) ?? [], 'upload');
-  return review !== undefined && claim?.path !== saved.get(assignment.name)?.claim;
+  return review !== undefined && claim?.path !== student?.claim;
 }
 
 /**

@@ -99,6 +99,34 @@ describe('a guess never becomes a grade', () => {
   });
 });
 
+describe('an upload from nobody in the class', () => {
+  const files = {
+    ...uploads('lab', { ada: 90, sample: 100, Zoe: 50 }),
+    'lab/client (1).ts': '',
+    'roster.csv': 'id,name\nada,ada\nbob,bob\ns3,Zoë',
+  };
+
+  test('can be dismissed with the advice in review.txt, and then nobody waits for it', async () => {
+    const root = courseWith(files);
+    expect((await graded(root, withRoster)).read('review.txt')).toContain('00,nobody,upload,Zoe,REASON');
+    write(root, deciding(...['Zoe', 'sample', 'client (1).ts'].map((it) => `00,Nobody,upload,${it},Ours`)));
+    const { lines, rows, read } = await graded(root, lab);
+    expect(lines).toEqual(['ada: 90', 'bob: missing, missing', 'Zoë: missing, missing']);
+    expect(rows('uploads.csv')).toContain('sample|set aside|||An adjustment says that it is from nobody in the class.');
+    expect(read('review.txt')).not.toMatch(/sample|client \(1\)/);
+  });
+
+  test.each([
+    [['00,nobody,upload,sampel,Ours'], 'csv:2: There is no upload "sampel". Did you mean "sample"?'],
+    [['00,nobody,upload,ada,Ours'], 'csv:2: ada cannot be dismissed, because it belongs to ada.'],
+    [['00,nobody,upload,Zoe,Ours', '00,s3,upload,Zoe,Hers'], 'Zoe cannot be dismissed, because it belongs to s3.'],
+    [['00,nobody,override,0,Ours'], 'has no student or group "nobody"'],
+  ])('%s is refused', async (lines, message) => {
+    const root = courseWith({ ...files, 'a.csv': adjustments(...lines) });
+    await expect(graded(root, { ...withRoster, adjustments: 'a.csv' })).rejects.toThrow(message);
+  });
+});
+
 describe('a time belongs to one upload', () => {
   const course = 'results: .\nlate: { percentPerDay: 10, days: 3 }\nlabs: [{ lab: 0, weight: 1, due: 2026-12-23 }]';
   const files = { 'course.yaml': course, 'roster.csv': 'id,submitted\nada,2026-12-24\nbob,\ncy,' };

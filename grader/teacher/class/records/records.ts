@@ -79,6 +79,8 @@ export interface Saved {
   readonly review?: string | undefined;
   /** The entries that could not be read as uploads. */
   readonly skipped?: readonly string[] | undefined;
+  /** The paths of the uploads that the adjustments gave to nobody, as `class` last read them. */
+  readonly dismissed?: readonly string[] | undefined;
   /** The names of those whose feedback is not in the platform's archive, if there is one. */
   readonly unreturned?: readonly string[] | undefined;
   /** Where the grades are to be imported. */

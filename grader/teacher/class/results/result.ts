@@ -169,7 +169,9 @@ function rosterConcerns(submission: Submission, grade: Grade): Concern[] {
   if (!isEnrolled && !unconfirmed) {
     const names = closestStudents.map(({ name, id }) => (name === id ? name : `${name} (${id})`));
     const hint = names.length === 0 ? '' : `On the roster, the name is closest to ${listOf(names)}. `;
-    const advice = 'Download the roster again, or say whose upload it is with an adjustment of the kind "upload".';
+    const advice =
+      'Download the roster again, or say whose upload it is with an adjustment of the kind "upload". ' +
+      'To dismiss it, write "nobody" as the student.';
     found.push({ kind: 'stranger', text: hint + advice });
   }
   if (isDefaultGroup && group) {

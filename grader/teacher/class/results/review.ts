@@ -69,7 +69,9 @@ export function keepReview(
   request: Request,
   results: readonly Result[],
   similarity: Similarity,
-): Pick<Saved, 'review' | 'skipped' | 'unreturned'> & { readonly students: readonly Partial<SavedStudent>[] } {
+): Pick<Saved, 'review' | 'skipped' | 'dismissed' | 'unreturned'> & {
+  readonly students: readonly Partial<SavedStudent>[];
+} {
   const { out, submissions, labels, strays, sheet } = request;
   const version = versionOf(request.assignment.lab);
   const similar = similarByStudent(similarity);
@@ -103,7 +105,8 @@ export function keepReview(
     students: reviews,
   });
   const skipped = skippedIn(strays);
-  return { review, skipped, unreturned: unreturnedAmong(results), students };
+  const dismissed = request.dismissals.map(({ path }) => path);
+  return { review, skipped, dismissed, unreturned: unreturnedAmong(results), students };
 }
 
 /** By student id, the closest first. */

@@ -20,6 +20,7 @@ const strayReasons = {
   work: 'It is not a folder, or a zip or tar archive. If a student sent it, put its program in a folder.',
   other: 'It is not a folder, or a zip or tar archive.',
   routine: 'It belongs to the export or to a tool, not to a student.',
+  dismissed: 'An adjustment says that it is from nobody in the class.',
 };
 
 export function accountsOf({ labels, strays }: Collected, results: readonly Result[]): Account[] {

@@ -32,15 +32,18 @@ export interface Source {
   readonly layout?: Platform | undefined;
 }
 
-/** An entry that is no upload. `work`: it looks like a student's, though. `routine`: exports often have it. */
+/**
+ * An entry that is no upload. `work`: it looks like a student's, though. `routine`: exports often have it. `dismissed`:
+ * an adjustment says that it is from nobody in the class.
+ */
 export interface Stray {
   readonly label: string;
-  readonly kind: 'work' | 'other' | 'routine';
+  readonly kind: 'work' | 'other' | 'routine' | 'dismissed';
 }
 
 /** The labels of those that a teacher should know about. */
 export const skippedIn = (strays: readonly Stray[]): string[] =>
-  strays.flatMap(({ label, kind }) => (kind === 'routine' ? [] : harmless(label)));
+  strays.flatMap(({ label, kind }) => (kind === 'routine' || kind === 'dismissed' ? [] : harmless(label)));
 
 export interface Batch extends Source {
   readonly platform: Platform;

@@ -49,8 +49,14 @@ export interface Submission extends Member, Pick<Work, 'unclaimed' | 'closest' |
   readonly versions?: readonly NamedVersion[] | undefined;
 }
 
-/** Student id → the path that an adjustment names as that student's upload, and the place of its line. */
-export type Claims = ReadonlyMap<string, { readonly path: string; readonly place: string }>;
+/** The path that an adjustment of the kind `upload` names, and the place of its line. */
+export interface Claim {
+  readonly path: string;
+  readonly place: string;
+}
+
+/** By student id. */
+export type Claims = ReadonlyMap<string, Claim>;
 
 interface Options {
   readonly members?: readonly Member[] | undefined;
