@@ -188,6 +188,14 @@ describe('with a made-up judge', () => {
     expect(verdictBeside(unsafe, 'B')).toEqual([1, 'violated']);
   });
 
+  test('an excused cost is not paid for again if any part has it without the liberty', () => {
+    const slow = { ...ruleFailure({ id: 'fast', class: 'cost' } as Rule, ''), ...where };
+    const main = judged({ main: [slow] });
+    const other = { failures: [slow], result: { part: 'B' } } as unknown as JudgedTest;
+    expect(main.ids).toBe('copes-with-a');
+    expect(withoutNeedlessExcuses(new Map(Object.entries({ main, other }))).get('main')?.failures).toEqual([]);
+  });
+
   test('a model check is pruned only if our peers take the liberty on its failing path', () => {
     const asked = { test: { ...stormOf('main'), kind: 'model-check' }, seeds: [1] };
     expect(judged({ 'main path': [takes('a')] }, asked)).toMatchObject({

@@ -263,15 +263,21 @@ function excused(
   };
 }
 
+const isOfCostOrConvention = ({ severity }: TestFailure): boolean =>
+  severity === severityOf('cost') || severity === severityOf('convention');
+
 /**
  * A test may use a liberty merely to expose a bug that does not need it. One bug is paid for once, so an excused
- * failure costs nothing if another test of its part has the same failure anyway. `judged`: by test id.
+ * failure costs nothing if another test of its part has the same failure anyway. A cost or a convention has its points
+ * in only one part, so for those a test of any part will do. `judged`: by test id.
  */
 export function withoutNeedlessExcuses(judged: ReadonlyMap<string, JudgedTest>): Map<string, JudgedTest> {
   const settled = new Map(judged);
   for (const [id, test] of judged) {
-    const others = [...judged.values()].filter(({ result }) => result.part === test.result.part);
-    const needless = test.failures.filter(({ excused }) => excused && others.some((it) => hasFailure(it, excused.id)));
+    const paid = [...judged.values()].flatMap(({ result, failures }) =>
+      result.part === test.result.part ? failures : failures.filter(isOfCostOrConvention),
+    );
+    const needless = test.failures.filter(({ excused }) => excused && paid.some((it) => it.id === excused.id));
     if (needless.length === 0) continue;
     const failures = test.failures.filter((it) => !needless.includes(it));
     const ruleVerdicts = new Map(test.ruleVerdicts);
