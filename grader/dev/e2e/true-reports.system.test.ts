@@ -183,6 +183,12 @@ test('entries that a snapshot has made stale are not said to be absent', async (
   expect(run.cause).toContain('at boot');
 });
 
+test('a follower that appends to a log which a snapshot has replaced is not told to write its entries', async () => {
+  const { run } = await graded(REPLICATION, 'no-repair-at-boot', { test: 'install-storm', seed: 43 });
+  expect(run.because).toContain('s1 acknowledges index 3');
+  expect(run.cause).toContain('has not discarded the log that it replaces');
+});
+
 test('a record that a crash has lost is not shown as surviving', async () => {
   const { text } = await graded('09-mapreduce-gfs-bigtable', 'lazy-records', { test: 'replicas-restart' });
   expect(text).toMatch(/State at the end.*from before its crash\).* down, /);

@@ -2,7 +2,7 @@
 
 import type { NodeId } from '#course';
 import * as raft from '#lab/shared/raft';
-import type { AtIndex } from '../rules/entries.ts';
+import { type AtIndex, isCutOffBySnapshot } from '../rules/entries.ts';
 import { acknowledged } from '../rules/stored-log.ts';
 import {
   appendsIn,
@@ -89,6 +89,12 @@ export const acknowledgedTooSoon = inHandler((handler, run, { index }: AtIndex) 
   const written = own.findLast((it) => appendsIn(it).some((entry) => entry.index === index));
   if (written !== undefined && appendsIn(written).some((it) => it.index === index && it.lazy))
     return `${node} writes index ${index} lazily in #${written.n}, and replies before any later write makes it durable.`;
+  const log = logOf(run, node);
+  if (isCutOffBySnapshot(log, index))
+    return (
+      `${node} has a snapshot up to index ${log.snapshotIndex}, but has not discarded the log that it replaces. Do ` +
+      'that before you append again, even if the log is empty. After a crash, finish it at boot.'
+    );
   const isInSnapshot = own.some((it) => (snapshotIn(it)?.lastIncludedIndex ?? 0) >= index);
   if (written !== undefined || isInSnapshot || handler.isCutShort) return undefined;
   return `${node} has not written index ${index} since it booted. Acknowledge only what you have stored.`;
