@@ -1,5 +1,6 @@
 /** Rare runs that must not blame a correct program: runs shrunk to one or two sites, and seeds that once did so. */
 import { expect, test } from 'vitest';
+import { gradingOf } from '#dev/edited-solution';
 import { accused, allTests, correctPrograms, gradeLocally, loadSuite, readProgram, worldOf } from '#grading';
 
 const lab = '03-gossip';
@@ -30,4 +31,14 @@ test.each([1737, 2556, 4372])('a site with long cycles is not observed with a st
   const program = readProgram(lab, { kind: 'solution' });
   const outcome = await gradeLocally({ lab, program, test: 'gentle-certificates', seed });
   expect(outcome).toMatchObject({ report: { tests: [{ runs: { tried: 1, failed: 0 } }] } });
+});
+
+test('of two changes that have not seen each other, the earlier may have the later stamp', async () => {
+  const { programOf, reportOf } = gradingOf(lab);
+  const firstSiteWins = 'this.latest + this.nodes.length - this.nodes.indexOf(this.self)';
+  const program = programOf(
+    { kind: 'alternative', id: 'counted-stamps' },
+    { 'replica.ts': [['time: this.latest + 1', `time: ${firstSiteWins}`]] },
+  );
+  expect((await reportOf({ program, test: 'nothing-to-delete' })).tests).toMatchObject([{ verdict: 'passed' }]);
 });

@@ -1,6 +1,6 @@
 /** Lab 03 D, hidden: deletions, the obsolete copies that come back after them, and the expiry of certificates. */
 
-import { type Instruction, type NodeId, type Scenario, script, typed } from '#course';
+import { type Instruction, type NodeId, type Scenario, script, typed, unscored } from '#course';
 import * as gossip from '#lab/03-gossip';
 import { missedDeletion, oldCertificate } from './duties.ts';
 
@@ -89,12 +89,15 @@ const twoStaleSites = scenario({
   ],
 });
 
-/** The deletion has the later stamp, whether stamps come from a clock or a counter. */
+/**
+ * The deletion has the later stamp if stamps come from a clock or a plain counter. But neither site has seen the
+ * other's change, so with other stamps the update may win, and then there is no deletion to keep.
+ */
 const nothingToDelete = scenario({
   id: 'nothing-to-delete',
   title: 'an empty site deletes an item that has yet to reach it, and restarts; then the item arrives',
-  properties: gossip.deletionRules,
-  ownRule: gossip.staysDeleted,
+  properties: [gossip.converges, unscored(gossip.staysDeleted)],
+  ownRule: gossip.converges,
   world: gossip.calm(two, options, { faults: [{ kind: 'crash', node: 'n10', at: 50, restartAfter: 10 }], until: 300 }, [
     gossip.update(10, 'n2', 'x', 'v1'),
     gossip.deletion(30, 'n10', 'x'),
