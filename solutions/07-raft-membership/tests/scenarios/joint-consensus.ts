@@ -104,10 +104,11 @@ export const jointTests: readonly Test[] = [
     id: 'joint-entry-waits',
     title: 'an earlier command is committed while the joint entry is in flight; one learner stays a learner',
     ownRule: raft.jointSteps,
-    world: raft.reliable(machines('s1 s2 s3 p1', configuration('s1 s2 s3', 'p1'), { all })),
+    // Two voters leave, because a single one may be removed without a joint configuration.
+    world: raft.reliable(machines('s1 s2 s3 s4 p1', configuration('s1 s2 s3 s4', 'p1'), { all })),
     script: [
       takesOffice('s1'),
-      hold({ to: ['s2', 's3'] }),
+      hold({ to: ['s2', 's3', 's4'] }),
       ask('s1', put('bob', 1, 'b')),
       raft.requests('s1', reconfigure(1, 's1 s2')),
       release({ where: (message) => !raft.carriesChange(message) }),
@@ -134,15 +135,16 @@ export const jointTests: readonly Test[] = [
 
   scenario({
     id: 'one-learner-is-dead',
-    title: 'one of two learners that should become voters is dead; then the operator leaves it out',
+    title: 'one of three learners that should become voters is dead; then the operator leaves it out',
     ownRule: raft.jointSteps,
-    world: raft.reliable(machines('s1 s2 s3', configuration('s1', 's2 s3'), { all })),
+    // Two voters join, because a single one may be added without a joint configuration.
+    world: raft.reliable(machines('s1 s2 s3 s4', configuration('s1', 's2 s3 s4'), { all })),
     script: [
-      crash('s3'),
+      crash('s4'),
       takesOffice('s1'),
       raft.learnersKeepUp,
-      raft.orders('s1', reconfigure(1, 's1 s2 s3')),
-      raft.orders('s1', reconfigure(2, 's1 s2')),
+      raft.orders('s1', reconfigure(1, 's1 s2 s3 s4')),
+      raft.orders('s1', reconfigure(2, 's1 s2 s3')),
     ],
   }),
 
