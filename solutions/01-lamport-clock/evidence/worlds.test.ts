@@ -1,7 +1,7 @@
 /** Checks what the handout promises about the worlds, on many seeds of each storm. */
 import { expect, test } from 'vitest';
-import { drawFrom, type Json } from '#course';
-import { worldOf } from '#grading';
+import { drawFrom, filters, type Json, times } from '#course';
+import { accused, correctPrograms, worldOf } from '#grading';
 import * as clocks from '#lab/01-lamport-clock';
 import { publicTests } from '../../../labs/01-lamport-clock/tests/public.suite.ts';
 import { hiddenTests } from '../tests/index.ts';
@@ -79,4 +79,25 @@ test('D: the diameters of graphs', () => {
   expect([clocks.ring, clocks.line, clocks.star].map((graph) => graph(['p1']))).toEqual([[], [], []]);
   const drawn = seeds.map((seed) => JSON.stringify(clocks.randomGraph(drawFrom(seed), five)));
   expect(new Set(drawn).size).toBeGreaterThan(40);
+});
+
+// The graded tests spare simple programs this world, but the specification allows it.
+test('C: the correct programs cope if the largest backlog arrives in reverse, and is unblocked at once', async () => {
+  const count = clocks.promises.backlog.to;
+  const storm = clocks.partC.storm({
+    id: 'reversed-backlog',
+    title: '',
+    seeds: 1,
+    properties: [clocks.causalDelivery, clocks.deliveredEverywhere],
+    world: () => ({
+      plan: {
+        nodes: clocks.processes(['p1', 'p2']),
+        network: { delay: 1, filters: times(count, (i) => filters.holdUntil({ nth: i + 1 }, 2000 - i)) },
+        requests: times(count, (i) => ({ at: 1 + i / 10, node: 'p2', request: { type: 'broadcast', id: `b${i}` } })),
+        healAt: 2010,
+        until: 2100,
+      },
+    }),
+  });
+  expect(accused(await correctPrograms('01-lamport-clock'), storm, { seed: 1, choices: [] })).toEqual([]);
 });

@@ -174,5 +174,20 @@ export const vectorChecks = [
       ],
       [clocks.causalDelivery],
     ),
+    // The answer's origin comes first in `nodes`, so a single pass over the origins leaves it waiting.
+    vector(
+      'Not looking again after a delivery',
+      [
+        hold({ from: 'p2', to: 'p3' }),
+        broadcasts('p2', 'Q'),
+        delivers('p1', 'Q', 'p2'),
+        broadcasts('p1', 'A'),
+        reports('p3', 'receive', 'A'),
+        heal('late'),
+        delivers('p3', 'Q', 'p2'),
+        delivers('p3', 'A', 'p1'),
+      ],
+      [clocks.causalDelivery],
+    ),
   ]),
 ];

@@ -56,16 +56,19 @@ export class VectorClock extends Node<VectorMessage, VectorRequest, VectorOutput
     if (broadcast.missing === 0) this.deliver(broadcast);
   }
 
-  private deliver({ id, origin }: Waiting): void {
-    const i = this.nodes.indexOf(origin);
-    const nth = (this.delivered[i] ?? 0) + 1;
-    this.delivered[i] = nth;
-    this.output({ type: 'deliver', id, origin });
-    const woken = this.wakes[`${origin}#${nth}`] ?? [];
-    delete this.wakes[`${origin}#${nth}`];
-    for (const waiting of woken) {
-      waiting.missing -= 1;
-      if (waiting.missing === 0) this.deliver(waiting);
+  private deliver(broadcast: Waiting): void {
+    const ready = [broadcast];
+    for (const { id, origin } of ready) {
+      const i = this.nodes.indexOf(origin);
+      const nth = (this.delivered[i] ?? 0) + 1;
+      this.delivered[i] = nth;
+      this.output({ type: 'deliver', id, origin });
+      const woken = this.wakes[`${origin}#${nth}`] ?? [];
+      delete this.wakes[`${origin}#${nth}`];
+      for (const waiting of woken) {
+        waiting.missing -= 1;
+        if (waiting.missing === 0) ready.push(waiting);
+      }
     }
   }
 
