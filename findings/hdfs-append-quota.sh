@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # In HDFS, a few appends of one byte use up a DISK quota of 1 GiB, until the NameNode restarts.
 #
-# Package: org.apache.hadoop:hadoop-client-minicluster 3.5.0. Needs Java 17, Maven and the port 7461.
+# Package: org.apache.hadoop:hadoop-client-minicluster 3.5.0. Needs Java 17, Maven and the port 7481.
 # A file without a storage policy does not count towards the quota of a storage type. But an append reserves the rest
 # of its last block, nearly 128 MiB, from that quota, and closing the file does not give it back. A restart counts anew.
 # Expected: all appends succeed, as they do with the policy HOT, which is also the default. Output:
@@ -30,7 +30,7 @@ cat >pom.xml <<END
   </dependencies>
 </project>
 END
-mvn --batch-mode --quiet dependency:copy-dependencies -DoutputDirectory=lib
+mvn --batch-mode --quiet org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies -DoutputDirectory=lib
 
 cat >Finding.java <<'END'
 import java.io.IOException;
@@ -97,10 +97,11 @@ public class Finding {
 
   public static void main(String[] arguments) {
     try {
-      settings.set("fs.defaultFS", "hdfs://127.0.0.1:7461");
+      settings.set("fs.defaultFS", "hdfs://127.0.0.1:7481");
       settings.set("hadoop.tmp.dir", arguments[0]);
       settings.set("dfs.replication", "1");
       settings.set("dfs.namenode.safemode.extension", "0");
+      settings.set("ipc.client.connection.maxidletime", "1000"); // see restartNameNode
       for (var name : "namenode.http-address datanode.address datanode.ipc.address datanode.http.address".split(" ")) {
         settings.set("dfs." + name, "127.0.0.1:0");
       }

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # A restart of the HDFS NameNode drops a lease recovery that it has accepted, and the old writer carries on.
 #
-# Package: org.apache.hadoop:hadoop-client-minicluster 3.5.0. Needs Java 17, Maven, the port 7462 and a few minutes.
+# Package: org.apache.hadoop:hadoop-client-minicluster 3.5.0. Needs Java 17, Maven, the port 7482 and a few minutes.
 # recoverLease() only starts a recovery. The writer is stopped when its DataNode is told, in the reply to a heartbeat,
 # and until then that order is only in the NameNode's memory. The script restarts the NameNode, cleanly, just after the
 # call. In the rare case that a heartbeat comes in between, run it again.
@@ -33,7 +33,7 @@ cat >pom.xml <<END
   </dependencies>
 </project>
 END
-mvn --batch-mode --quiet dependency:copy-dependencies -DoutputDirectory=lib
+mvn --batch-mode --quiet org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies -DoutputDirectory=lib
 
 cat >Finding.java <<'END'
 import java.io.IOException;
@@ -99,10 +99,11 @@ public class Finding {
 
   public static void main(String[] arguments) {
     try {
-      settings.set("fs.defaultFS", "hdfs://127.0.0.1:7462");
+      settings.set("fs.defaultFS", "hdfs://127.0.0.1:7482");
       settings.set("hadoop.tmp.dir", arguments[0]);
       settings.set("dfs.replication", "1");
       settings.set("dfs.namenode.safemode.extension", "0");
+      settings.set("ipc.client.connection.maxidletime", "1000"); // see restartNameNode
       for (var name : "namenode.http-address datanode.address datanode.ipc.address datanode.http.address".split(" ")) {
         settings.set("dfs." + name, "127.0.0.1:0");
       }

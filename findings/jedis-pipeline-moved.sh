@@ -28,7 +28,7 @@ cat >pom.xml <<'END'
   </dependencies>
 </project>
 END
-mvn --batch-mode --quiet dependency:copy-dependencies -DoutputDirectory=lib
+mvn --batch-mode --quiet org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies -DoutputDirectory=lib
 
 # await PORT TEXT COMMAND...: repeats the command until its reply contains the text.
 await() {
