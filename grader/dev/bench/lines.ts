@@ -47,7 +47,7 @@ async function ranksOf(lab: string, { id, step }: Mistake): Promise<Ranks> {
 }
 
 /** The lines that differ from the correct program. A missing statement has none, so the code on either side counts. */
-export function faultyLines(wrong: Program, correct: Program): SourceLine[] {
+function faultyLines(wrong: Program, correct: Program): SourceLine[] {
   return [...wrong.files].flatMap(([file, text]) => {
     const lines = text.split('\n');
     const isCode = (place: number) => /\w/.test(lines[place]?.replace(/^\s*(\/\/|\/?\*).*/, '') ?? '');

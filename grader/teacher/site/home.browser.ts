@@ -1,4 +1,4 @@
-/** The script for the home page: that of every page, the visitor's progress, and the loading of the cluster. */
+/** The script for the home page: `page.browser.ts`, the visitor's progress, and the loading of the cluster. */
 import './page.browser.ts';
 import { showProgress } from './home-progress.browser.ts';
 import { load } from './load.browser.ts';

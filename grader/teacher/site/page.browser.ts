@@ -1,4 +1,4 @@
-/** The script for every page except the slides: figures, challenges, search and the theme. */
+/** The script for the pages that `frame` lays out: figures, the list of challenges, search and the theme. */
 
 import { offerTheme } from '../../web/page/panes.browser.ts';
 import { showWins } from './challenge-list.browser.ts';
