@@ -23,7 +23,7 @@ export interface Found extends Pick<Counterexample, 'nodes' | 'events' | 'seed'>
   readonly isShortest: boolean;
 }
 
-/** States per model check, and seeds per storm, before the search gives up. */
+/** States per model check, and seeds per storm or sweep, before the search gives up. */
 const STATES_MAX = 50_000;
 const SEEDS_MAX = 50;
 /** How many values of a field an error message lists. */
@@ -37,7 +37,8 @@ const VALUES_MAX = 6;
 export async function runUntil(lab: string, until: string, only?: string): Promise<Found> {
   const program = await labProgram(lab);
   const all = program.tests.filter((test) => test.kind !== 'statistical-test');
-  const tests = only === undefined ? all : [findOrThrow(all, only, `Lab ${lab} has no scenario, storm or model check`)];
+  const missing = `Lab ${lab} has no scenario, storm, sweep or model check`;
+  const tests = only === undefined ? all : [findOrThrow(all, only, missing)];
   // An unscored rule has no goal.
   const rulesOf = (test: WorldTest) => propertiesOf(test).filter(({ isUnscored }) => !isUnscored);
   const seen = new Map<string, Set<string>>();
@@ -80,7 +81,7 @@ export async function runUntil(lab: string, until: string, only?: string): Promi
   const advice = values.length === 0 ? '' : ` Values seen: ${values.join('; ')}.`;
   throw new UsageError(
     `No run of the solution reaches "${until}": ` +
-      `${STATES_MAX} states of each model check and ${SEEDS_MAX} seeds of each storm were tried.${advice}`,
+      `${STATES_MAX} states of each model check and ${SEEDS_MAX} seeds of each storm and sweep were tried.${advice}`,
   );
 }
 

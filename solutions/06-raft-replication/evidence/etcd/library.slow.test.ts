@@ -5,7 +5,7 @@ import { exportsOf } from '../../../../labs/06-raft-replication/tests/etcd/index
 import { loadLibrary } from '../../../../labs/06-raft-replication/tests/etcd/library.ts';
 
 test.for(['one', 'others', 'all'] as const)(
-  'the real library passes the scenarios and storms of lab 06 (--plays %s)',
+  'the real library passes the scenarios, storms and sweeps of lab 06 (--plays %s)',
   { timeout: 900_000 },
   async (plays) => {
     const library = await loadLibrary(process.env);
