@@ -133,7 +133,8 @@ test('only the CLI prints or exits', () => {
     (file) =>
       !file.startsWith('grader/cli/') &&
       file !== 'grader/student/testing/index.ts' && // passes what a student's program prints on to Vitest
-      /\bconsole\.|process\.(exit\(|stdout|exitCode)/.test(withoutComments(text(file))),
+      // After a backquote, `console.log` is advice to a student, and not a call.
+      /(?<!`)\bconsole\.|process\.(exit\(|stdout|exitCode)/.test(withoutComments(text(file))),
   );
   expect(printing).toEqual([]);
 });

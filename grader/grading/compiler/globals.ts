@@ -127,7 +127,10 @@ const refusedGlobals: readonly (readonly [names: string, advice: Advice])[] = [
   ],
   [
     'print println printf System',
-    { text: 'TypeScript prints with `console`', fix: 'Call its `log` method; labs/debugging.md has examples.' },
+    {
+      text: 'TypeScript has another way to print',
+      fix: "Use `console.log(...)`, as in `console.log('got', message)`.",
+    },
   ],
   [
     'crypto',

@@ -46,6 +46,7 @@ const forbidden: readonly (readonly [program: string, line: number, fix: string]
   ['class A {\n  term = 0;\n  f() { return term; }\n}', 3, '`this.term`'],
   ['export const main = () => self.term;', 1, 'Write `this`'],
   ['export const main = () => unheardOf;', 1, 'Check the spelling'],
+  ['export const main = (message) => print(message);', 1, 'console.log('],
   // time, randomness and the world outside
   ['export function main() {\n  return Date.now();\n}', 2, 'this.now()'],
   ['export const main = () => new Date();', 1, 'this.now()'],
