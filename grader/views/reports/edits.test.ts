@@ -59,6 +59,11 @@ test('a print that also does something else is an edit', () => {
     expect(editsTo(BEFORE.with(2, line))).toMatchObject([{ line: 3, isNeighbour: false }]);
 });
 
+test("dropping an unused parameter's underscore is no edit, but dropping a field's is", () => {
+  const before = 'vote(_term: number, _from: string): void {\n  send({ term, _from: 1 });\n}';
+  expect(editsBetween({ f: before }, { f: before.replaceAll('_', '') })).toMatchObject([{ line: 2 }]);
+});
+
 test('a deletion marks the code on either side', () => {
   expect(editsTo(BEFORE.toSpliced(3, 1))).toEqual([
     { file: 'a.ts', line: 4, isNeighbour: true, removed: ['this.persist(term, from);'] },

@@ -30,9 +30,15 @@ function isPrint(line: readonly Token[]): boolean {
   return /^\s*(console\.\w+|this\.note)\([^;]*\);?\s*$/.test(code) && !/\+\+|--|[^=!<>]=[^=>]/.test(code);
 }
 
+/** In a skeleton, an unused parameter is called `_id`. Every student renames it to `id`, which changes nothing. */
+function withoutUnusedMarks(line: string): string {
+  const isSignature = /\)(:.*)? *\{\s*$/.test(line);
+  return isSignature ? line.replace(/([(,] *)_(?=\w)/g, '$1') : line;
+}
+
 function codeLinesOf(source: string): CodeLine[] {
   const texts = source.split(/\r?\n/);
-  return tokensOf(source)
+  return tokensOf(texts.map(withoutUnusedMarks).join('\n'))
     .map((line, place) => {
       const words = line.map(({ kind, text }) => {
         if (kind === 'comment') return '';
