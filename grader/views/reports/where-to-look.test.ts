@@ -121,6 +121,18 @@ describe('with an earlier version', () => {
     ]);
   });
 
+  test('an edited function that never ran is named only if its file has a part in the run', async () => {
+    const lab = '00-warm-up';
+    const files = filesOf(lab, { kind: 'before-step', id: 'B1' });
+    const edits: Edits = {
+      'client.ts': [['this.setTimer(request.id, this.options.resendMs);', '']],
+      'histories.ts': [['return todo(', 'if (true) return todo(']],
+    };
+    const { text } = await slip(lab, 'B1', edits, [{ files, passed: 'A1' }]);
+    expect(text).toMatch(/Not run .*onTimer/);
+    expect(text).not.toContain('classify');
+  });
+
   test('a new function that nothing calls is named', async () => {
     const files = filesOf(RAFT, { kind: 'before-step', id: 'A1' });
     const reply = "return this.send(leader, { type: 'appendReply', term, success: true, round, matchIndex: 0 });";

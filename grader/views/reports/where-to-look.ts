@@ -10,7 +10,7 @@ import type { Baseline } from '../../grading/work/history.ts';
 import type { Texts } from '../../grading/work/lab.ts';
 import type { Edits } from './edits.ts';
 import type { ShownLine } from './entries.ts';
-import { mayHaveRun, shortName, unreachedIn } from './executed.ts';
+import { mayHaveRun, mayUseFile, shortName, unreachedIn } from './executed.ts';
 
 /** The program that fails, and how it differs from an earlier version. */
 export interface Versions {
@@ -99,7 +99,8 @@ export function whereToLook(
     .sort((a, b) => a.score - b.score || (b.event ?? 0) - (a.event ?? 0))
     .slice(0, SHOWN_LINES_MAX)
     .map(({ score, ...it }) => ({ ...it, source: sourceOf(it) }));
-  const idle = functions.filter((it) => !uncalled.includes(it)).map(({ name }) => name);
+  // A file that has no part in the run, such as another node's, was not expected to run.
+  const idle = functions.filter((it) => !uncalled.includes(it) && mayUseFile(run, it.file)).map(({ name }) => name);
   // Since the start of a lab, most functions are new, and a short run needs few of them.
   return { lines, baseline, isRegression, idle: baseline?.passed === undefined ? [] : idle };
 }
