@@ -5,10 +5,18 @@
 import { join } from 'node:path';
 import { UsageError } from '../grading/course/errors.ts';
 import type { Manifest } from '../grading/course/manifest.ts';
-import { currentLab, type Logbook, type LogbookEntry, logbookPath, withEntries } from '../grading/loader/logbook.ts';
+import {
+  currentLab,
+  type Logbook,
+  type LogbookEntry,
+  logbookPath,
+  partsDone,
+  withEntries,
+} from '../grading/loader/logbook.ts';
 import { readText } from '../grading/loader/read-text.ts';
 import { save } from '../grading/loader/save.ts';
 import { reasonOf } from '../grading/loader/text-file.ts';
+import { isLabDone } from '../views/reports/milestone.ts';
 import type { Course } from './context.ts';
 
 export function readLogbook(root: string): Logbook {
@@ -43,3 +51,7 @@ export async function labOrCurrent(course: Course, typed: string | undefined): P
   if (lab === undefined) throw new UsageError('There are no labs here: no folder in labs/ contains a lab.json.');
   return lab;
 }
+
+/** The first lab that is not done, from the current one on. */
+export const labToWorkOn = (labs: readonly Manifest[], current: Manifest, logbook: Logbook): Manifest | undefined =>
+  labs.find((lab) => lab.id >= current.id && !isLabDone(lab, partsDone(logbook, lab.id)));

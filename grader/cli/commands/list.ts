@@ -8,7 +8,7 @@ import { isLabDone } from '../../views/reports/milestone.ts';
 import { plural, styleOf } from '../../views/reports/style.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
-import { labOrCurrent, readLogbook } from '../logbook-file.ts';
+import { labOrCurrent, labToWorkOn, readLogbook } from '../logbook-file.ts';
 import { readOverview } from '../overview.ts';
 import { paragraph } from '../say.ts';
 
@@ -47,7 +47,7 @@ export async function list(context: Context): Promise<ExitCode> {
   }
   if (labs.some((lab) => lab.parts.some((part) => part.bonus)))
     lines.push(`${star} bonus: extra points on top of the lab's total`);
-  const next = labs.find((lab) => lab.id >= current.id && !isLabDone(lab, partsDone(logbook, lab.id)));
+  const next = labToWorkOn(labs, current, logbook);
   if (next !== undefined)
     lines.push(`${logbook === '' ? 'Start' : 'Continue'}: npx lockstep watch ${shortLab(next.id)}`);
   terminal.out(`${lines.join('\n')}\n`);

@@ -53,7 +53,7 @@ function course(own: string, more: Files = {}) {
   });
   const lab = async (typed: string) => loadManifest(resolveLab(typed, root), root);
   const start = async (...args: string[]) => {
-    const labs = async () => [await lab('05')];
+    const labs = async () => [await lab('05'), await lab('06')];
     const context = fakeContext({ course: async () => ({ ...sampleCourse, root, lab, labs }) });
     const code = await main(['start', ...args], context);
     return `${code} ${context.terminal.printed.replace(/\s+(! )?/g, ' ')}`;
@@ -190,6 +190,13 @@ test.each([
 
 test('a lab that continues no other is left as it is', async () => {
   expect(await course('').start('05')).toContain('0 Lab 05 is now your current lab');
+});
+
+test('without a lab, it leads to the current one until that is done', async () => {
+  const done = loadManifest(LAB).parts.map(({ id }) => `done ${LAB} ${id}\n`);
+  const startAfter = (lines: string[]) => course('', { 'labs/logbook.txt': lines.join('') }).start();
+  expect(await startAfter(done.slice(1))).toMatch(/^0 Your current lab is 05 .*lockstep watch 05/);
+  expect(await startAfter(done)).toMatch(/^0 Lab 05 is done\. Your next lab is 06 .*lockstep watch 06/);
 });
 
 test('`check` tells an author who has changed a skeleton what to do', async () => {

@@ -1,7 +1,7 @@
 /**
  * `lockstep start [lab]`: makes a lab the current one, and carries over the program that it continues. It replaces only
  * skeletons, and old copies of a program that the lab uses unchanged, which it backs up. Without a lab, as `npm start`
- * runs it in the student copy, it only leads to the current one.
+ * runs it in the student copy, it only leads to the current one, or to the next if that is done.
  */
 import { join } from 'node:path';
 import { UsageError } from '../../grading/course/errors.ts';
@@ -15,7 +15,7 @@ import { styleOf } from '../../views/reports/style.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { recordStart } from '../history-file.ts';
-import { labOrCurrent, writeLogbook } from '../logbook-file.ts';
+import { labOrCurrent, labToWorkOn, readLogbook, writeLogbook } from '../logbook-file.ts';
 import { resetFiles } from './reset.ts';
 
 export interface StartArguments {
@@ -33,10 +33,12 @@ export async function startLab(args: StartArguments, context: Context): Promise<
   if (args.lab === undefined) {
     if (args.from !== 'own')
       throw new UsageError(`With --from, specify the lab: npx lockstep start NN --from ${args.from}`);
-    say(`Your current lab is ${shortLab(lab.id)} (${lab.title}).`);
+    const next = labToWorkOn(await course.labs(), lab, readLogbook(course.root)) ?? lab;
+    const lead = next.id === lab.id ? 'Your current lab is' : `Lab ${shortLab(lab.id)} is done. Your next lab is`;
+    say(`${lead} ${shortLab(next.id)} (${next.title}).`);
     terminal.out('\n');
-    step('Read', lessonPath(lab.id));
-    step('Run', `npx lockstep watch ${shortLab(lab.id)}`);
+    step('Read', lessonPath(next.id));
+    step('Run', `npx lockstep watch ${shortLab(next.id)}`);
     terminal.out('\n');
     say('To see all labs and your progress, run `npx lockstep list`.');
     return exit.ok;

@@ -77,3 +77,8 @@ test('finds what an update breaks in a file that the student has added', async (
   writeFile(join(root, 'labs/03-tiny/lib/id.ts'), "export type Id = import('../messages.ts').Ask['id'];");
   expect(await update({ [MESSAGES]: 'export interface Ask { key: number }\n' })).toContain('labs/03-tiny/lib/id.ts:1');
 });
+
+test('says how to start a new lab', async () => {
+  const added = { 'labs/04-next/lab.json': JSON.stringify({ ...manifest, id: '04-next' }) };
+  expect(await student('waiting;', false).update(added)).toContain('ready for lab 04: npx lockstep start 04');
+});

@@ -81,6 +81,8 @@ function describePlan(
       say(`${file}:${line}: ${text}`, ' '.repeat(12));
   }
   if (changes.some(({ path }) => path === 'package-lock.json')) say('The packages have changed too: run `npm ci` now.');
+  const [next] = fresh.map(shortLab).sort();
+  if (next !== undefined) say(`When you are ready for lab ${next}: npx lockstep start ${next}`);
   if (!undo) say('To undo this: npx lockstep update --undo');
   return report;
 }
