@@ -54,8 +54,8 @@ npm ci && npm start
 
 In Windows PowerShell, write \`npm.cmd ci; npm.cmd start\`.
 
-**Read the [students' guide](labs/README.md) next.** It lists the labs and the commands. Each lab's lesson says which
-files to hand in. The lecture notes start at \`lectures/index.html\`.
+**Read the [students' guide](labs/README.md) next.** It lists the labs and the commands, and says which files to hand
+in. The lecture notes start at \`lectures/index.html\`.
 
 ## When your teacher releases a new version
 

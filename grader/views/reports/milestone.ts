@@ -46,9 +46,10 @@ export function milestoneLines({ lab, fresh, done, nextLab }: Milestone, style: 
   const number = shortLab(nextLab?.id ?? '');
   const then = nextLab
     ? `Next: lab ${number}, ${nextLab.title} (${howTo.start(number)}).`
-    : 'That was the last lab in this copy of the course.';
+    : 'This copy has no later lab. Your teacher may release more.';
   const whole = say(`${stars} `, `Lab ${shortLab(lab.id)} is complete. Well done!`).map((line) =>
     ink.bold(ink.green(line)),
   );
-  return [...lines, ...whole, ...finale, ...bonus, ...say('  ', then)];
+  const handIn = say('  ', `Remember to hand in your files from labs/${lab.id}/.`);
+  return [...lines, ...whole, ...handIn, ...finale, ...bonus, ...say('  ', then)];
 }
