@@ -10,9 +10,9 @@ import { MARKS_FILE } from '../../teacher/class/gradebook/marks.ts';
 import { assessmentsOfTerm, foldersOfTerm, type TermSource, termOf } from '../../teacher/class/gradebook/term.ts';
 import { exportsFolderOf } from '../../teacher/class/gradebook/term-exports.ts';
 import { tablePathOf, writeGradebook } from '../../teacher/class/gradebook/term-table.ts';
-import { readAssessment } from '../../teacher/class/marking/assessment.ts';
+import { HOW_TO_COUNT, missingEntryFor, readAssessment } from '../../teacher/class/marking/assessment.ts';
 import { returnMarks } from '../../teacher/class/marking/return-marks.ts';
-import { recoverRecords } from '../../teacher/class/records/store.ts';
+import { readRecords, recoverRecords } from '../../teacher/class/records/store.ts';
 import { FEEDBACK } from '../../teacher/class/results/feedback.ts';
 import { displayNamesAmong } from '../../teacher/class/results/tables.ts';
 import { clip, padEnd, padStart } from '../../views/reports/layout.ts';
@@ -102,15 +102,26 @@ async function writeAndReport(source: TermSource, out: string, args: GradebookAr
     const what = columns.some(({ file }) => file) ? 'The marks and the total are' : 'The total is';
     terminal.out(paragraph(terminal, `${what} ready to import in ${exports}, out of 100.`));
   }
-  for (const folder of assessmentsOfTerm(source)) await writeFeedbackIn(folder, context);
+  for (const folder of assessmentsOfTerm(source).filter((it) => existsSync(join(it, MARKS_FILE)))) {
+    await writeFeedbackIn(folder, context);
+    await mentionIfUncounted(folder, source, context);
+  }
   mentionEdited(dirname(out), context);
   return exit.ok;
+}
+
+async function mentionIfUncounted(folder: string, { course }: TermSource, context: Context): Promise<void> {
+  const { terminal } = context;
+  const { exam, quiz } = readRecords(folder) ?? {};
+  const name = (exam ?? quiz)?.name ?? '';
+  const entry = missingEntryFor({ name, folder }, course, (await context.course()).root);
+  if (entry !== undefined)
+    terminal.out(`${paragraph(terminal, `The table and the totals leave out ${name}. ${HOW_TO_COUNT}`)}  ${entry}\n`);
 }
 
 /** The table has been written by now, so a quiz or an exam that cannot have feedback is not an error. */
 async function writeFeedbackIn(folder: string, context: Context): Promise<void> {
   const { terminal, cwd } = context;
-  if (!existsSync(join(folder, MARKS_FILE))) return;
   try {
     const assessment = readAssessment(folder, cwd);
     const count = await returnMarks(assessment);

@@ -9,7 +9,7 @@ import { resolveLab } from '../../grading/loader/labs.ts';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
 import { markExam } from '../../teacher/class/exam/mark-exam.ts';
 import { setExam } from '../../teacher/class/exam/set-exam.ts';
-import { courseWith, uploads, write } from '../../teacher/class/gradebook/fake-class.fixture.ts';
+import { courseWith, graded, uploads, write } from '../../teacher/class/gradebook/fake-class.fixture.ts';
 import { versionOf } from '../../teacher/class/grading/version.ts';
 import { makeQuiz } from '../../teacher/class/quiz/make-quiz.ts';
 import { writeRecords } from '../../teacher/class/records/store.ts';
@@ -52,6 +52,20 @@ test("a sheet has neither answers nor another student's questions, and needs a p
   expect(shownIn('key.html')).toEqual([true, true, true]);
   expect(read('marks.csv').trim().split('\r\n').slice(1)).toEqual(['ada,ada,,2', 'bob,bob,,2', 'cy,cy,,6']);
   expect(requests()[0]?.parts).toEqual(['A']);
+});
+
+test('`gradebook` says that a quiz does not count until the course file lists it', async () => {
+  const { root, run, read } = newCourse();
+  const course = 'results: results\nlabs: [{ lab: 0, weight: 1 }]';
+  write(root, { 'course.yaml': course, ...uploads('one', { ada: 70 }) });
+  await graded(root, { submissions: 'one' });
+  await run('quiz 00 one');
+  write(root, { 'results/quiz-00/marks.csv': 'id,mark,out of\nada,1,2' });
+  const entry = '{ name: quiz 00, weight: 5, file: "results/quiz-00/marks.csv" }';
+  expect(await run('gradebook')).toMatch(new RegExp(`totals leave out quiz 00\\. To count .* - ${entry}`));
+  expect(read('feedback/ada/feedback.txt')).toMatch(/Question 1\.\s+We asked: \d+: 70/);
+  write(root, { 'course.yaml': `${course}\nmarks: [${entry}]` });
+  expect(await run('gradebook')).not.toContain('leave out');
 });
 
 test('the questions differ between the members of a group, between rounds and between course keys', async () => {

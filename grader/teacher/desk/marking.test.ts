@@ -235,7 +235,7 @@ test('feedback has the marks and comments of complete rows, and goes back to the
     output: 'Wrote the feedback for 2 students.',
   });
   const text = read(`feedback/${exams[0]?.file}/feedback.txt`);
-  expect(text).toMatch(/mark is 1 out of 10\..*You wrote: It forgets.*Cause 1: 1 of 2\. Half of it\./s);
+  expect(text).toMatch(/mark is 1 out of 10\..*Cause 1: 1 of 2\.\s+You wrote: It forgets.*Comment: Half of it\./s);
   expect(text).not.toContain(exams[1]?.name);
   expect(read(`feedback/${exams[0]?.file}/feedback.html`)).not.toContain('<b>');
   expect(existsSync(join(root, assessment, `feedback/${exams[1]?.file}`))).toBe(false);

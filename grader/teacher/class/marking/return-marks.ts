@@ -5,6 +5,7 @@ import { type Content, hashOfFile, remove, underFolder } from '../../../student/
 import { writeZip } from '../../handout/zip.ts';
 import { withFullStop } from '../gradebook/adjustments.ts';
 import { promptOf } from '../quiz/pages.ts';
+import type { Question } from '../quiz/questions.ts';
 import { FEEDBACK, plainFeedback, plainText, returnedEntries } from '../results/feedback.ts';
 import { replaceFiles, writtenIn } from '../results/own-files.ts';
 import type { Assessment, Examinee } from './assessment.ts';
@@ -39,18 +40,32 @@ function paragraphsFor(assessment: Assessment, sheet: MarksSheet, row: MarksRow)
     const name = question.name.replace(/^./, (first) => first.toUpperCase());
     const flaw = question.name.startsWith('run') ? answer.exam?.marked.flaw.flaw : undefined;
     const asked = answer.quiz?.sheet.questions[answer.quiz.nth];
-    return [
-      asked === undefined ? [] : `We asked: ${promptOf(asked).replace(/<\/?code>/g, '')}`,
+    const paragraphs = [
+      asked === undefined ? [] : `We asked: ${settingOf(asked)} ${promptOf(asked).replace(/<\/?code>/g, '')}`,
       flaw === undefined ? [] : `The flaw: ${flaw}`,
       answer.texts.map((text) => `You wrote: ${text.replace(/\s+/g, ' ')}`),
-      mark === '' && comment === ''
-        ? []
-        : `${name}: ${mark || '-'} of ${question.maximum}. ${comment && withFullStop(comment)}`.trim(),
+      comment === '' ? [] : `Comment: ${withFullStop(comment)}`,
     ].flat();
+    if (mark === '' && paragraphs.length === 0) return [];
+    return [mark === '' ? `${name}.` : `${name}: ${mark} of ${question.maximum}.`, ...paragraphs];
   });
   const isSet = sheet.get(row, 'mark') !== '' && details.length > 0;
   const total = `Your mark is ${result} out of ${sheet.get(row, 'out of')}.`;
   return [isSet ? `${total} Your examiner has set this total directly.` : total, ...details].map(harmless);
+}
+
+/** Enough to tell which question on the sheet it was. */
+function settingOf(question: Question): string {
+  switch (question.kind) {
+    case 'handler':
+      return `${question.cause}.`;
+    case 'restart':
+      return `${question.node} crashes and restarts. The fields are ${question.fields.map(([name]) => name).join(', ')}.`;
+    case 'mutation':
+      return `Line ${question.mutation.line} of ${question.mutation.file} is changed, as shown on your sheet.`;
+    default:
+      return question satisfies never;
+  }
 }
 
 const textPathOf = ({ student }: Feedback): string => `${FEEDBACK}/${student.folder}/feedback.txt`;
