@@ -68,5 +68,6 @@ async function runCommand(words: readonly string[], { cwd, env, signal }: Contex
       output += text;
     });
   const [code] = await once(child, 'close').finally(() => signal.removeEventListener('abort', stop));
-  return { command: `npx lockstep ${words.map(quoted).join(' ')}`, output: output.trim(), isOk: code === exit.ok };
+  const typed = words.map((it) => (/^--[a-z][a-z-]*$/.test(it) ? it : quoted(it)));
+  return { command: `npx lockstep ${typed.join(' ')}`, output: output.trim(), isOk: code === exit.ok };
 }

@@ -103,13 +103,16 @@ test('the class has whoever needs a decision first, and an upload is confirmed w
   await page.getByRole('link', { name: '00: similar name' }).click();
   await press('dismiss it');
   await page.keyboard.type('A mistake\n');
-  await expectText('.case').toMatch(/upload batch \d\/Zoe Mueller for nobody/);
-  await press('Undo upload');
+  await expectText('.case').toContain('counts once you update the lab');
+  await page.goBack();
+  await page.getByText('1 dismissed upload').click();
+  await press(/Undo the dismissal of batch \d\/Zoe Mueller/);
+  await page.getByRole('link', { name: '00: similar name' }).click();
   await press(/Zoe Mueller/);
   await page.keyboard.type('Misspelled\n');
   await expectText('.case').toContain('counts once you update the lab');
   expect(read('adjustments.csv')).toMatch(/00,s3,upload,batch \d\/Zoe Mueller,Misspelled/);
-  expect(await job('Update lab 00')).toMatch(/done.*npx lockstep class 00/);
+  expect(await job('Update lab 00')).toMatch(/done.*npx lockstep class 00 .* --out .* --diff/);
   await expectText('.grade').toBe('100 of 100, and a bonus of 20');
 });
 

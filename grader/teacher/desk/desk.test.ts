@@ -6,11 +6,14 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { losingPowerAtEveryWrite } from '#dev/failing-writes';
+import { halfWay } from '#dev/sample-endings';
+import { sampleReport } from '#dev/sample-reports';
 import { base, courseOf, lab } from '../class/gradebook/commands.fixture.ts';
 import {
   adjustments,
   courseWith,
   graded,
+  graders,
   termIn,
   uploads,
   worksheet,
@@ -166,10 +169,27 @@ test('an upload from nobody in the class can be dismissed, and that can be undon
   expect(state()).toEqual(['pending', 'waits for the update', true, 'sample']);
   await graded(root, lab);
   expect(state()).toEqual(['missing', 'no upload', false, '']);
-  await openTab(desk, 'ada').undo(0);
+  expect(openTab(desk, 'ada').column()?.lab?.lines).toEqual([]);
+  const { lines, version = '' } = desk.overview().labs[0]?.dismissals ?? {};
+  expect(lines).toMatchObject([{ value: 'sample' }]);
+  const undo = () => desk.undoDismissal({ lab: '00', version, change: { remove: 0 } });
+  await undo();
+  await expect(undo()).rejects.toThrow(Conflict);
   expect(state()).toEqual(['missing', 'waits for the update', true, '']);
   await graded(root, lab);
   expect(state()).toEqual(['pending', 'whose upload?', false, 'sample']);
+});
+
+test('the desk flags whom `class` asks to review, and quotes the run that the feedback shows', async () => {
+  const sample = sampleReport(halfWay);
+  const failures = sample.failures.map((it) => ({ ...it, because: 'The shrunk run.' }));
+  const report = { ...sample, failures, unstarted: ['D'] };
+  const root = courseWith(base);
+  await graded(root, { ...lab, graders: { ...graders, grade: async () => ({ kind: 'graded', report, results: [] }) } });
+  const desk = deskAt(root);
+  expect(desk.overview().rows[0]?.flags.map(({ label }) => label)).toContain('not established, after a mistake');
+  const parts = openTab(desk, 'ada').column()?.lab?.parts ?? [];
+  expect(parts.flatMap(({ losses }) => losses.map(({ text }) => text)).join()).toContain('The shrunk run.');
 });
 
 test('a second upload is offered to its closest name, and its time can be entered before the update', async () => {

@@ -132,12 +132,13 @@ export class Desk implements Handlers {
   }
 
   async adjust(edit: Api.AdjustmentEdit): Promise<Api.StudentPage> {
-    const { source } = this.options;
-    await this.changing(
-      () => foldersToAdjust(source()),
-      () => editAdjustments(source(), edit),
-    );
+    await this.changeAdjustments(edit);
     return this.student(edit);
+  }
+
+  async undoDismissal(edit: Api.DismissalEdit): Promise<Api.Overview> {
+    await this.changeAdjustments(edit);
+    return this.overview();
   }
 
   assessment({ assessment: key }: { readonly assessment: string }): Api.AssessmentPage {
@@ -293,6 +294,14 @@ export class Desk implements Handlers {
 
   private changing<T>(folders: () => readonly string[], change: () => T | Promise<T>): Promise<T> {
     return exclusively(folders, { signal: AbortSignal.timeout(this.options.patience ?? 3000) }, change);
+  }
+
+  private changeAdjustments(edit: Api.AdjustmentEdit | Api.DismissalEdit): Promise<void> {
+    const { source } = this.options;
+    return this.changing(
+      () => foldersToAdjust(source()),
+      () => editAdjustments(source(), edit),
+    );
   }
 
   private changingAssessment<T>(key: string, change: (assessment: Assessment) => T | Promise<T>): Promise<T> {

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { harmless } from '../../engine/trace/text.ts';
-import type { PartResult } from '../../grading/judge/report.ts';
+import type { GradeReport, PartResult, PropertyResult } from '../../grading/judge/report.ts';
 import { shownFrom } from '../../student/hand-in/files.ts';
 import { cappedPoints, capWords, chargeSentence, refundWords } from '../../views/reports/deductions.ts';
 import { verdictWords } from '../../views/reports/style.ts';
@@ -17,7 +17,7 @@ import type {
 } from '../../web/desk/api.ts';
 import { reportFor } from '../class/appeal.ts';
 import { cellsOf } from '../class/csv.ts';
-import { linesFor } from '../class/gradebook/edit-adjustments.ts';
+import { dismissalLines, linesFor } from '../class/gradebook/edit-adjustments.ts';
 import { ADD_THIS, type Grade, gradeCell } from '../class/gradebook/grade.ts';
 import { describeWhen, timesOf } from '../class/gradebook/lateness.ts';
 import { historyAt, recordPlaceIn } from '../class/gradebook/record.ts';
@@ -58,8 +58,13 @@ const reasonsForNoGrade: readonly Concern['kind'][] = ['refused', 'failed', 'slo
 const isOpen = (kind: Concern['kind'], grade: Grade | undefined): boolean =>
   grade?.status === 'pending' || !reasonsForNoGrade.includes(kind);
 
-/** In the terminal, the label for `versions` is followed by their points. */
-const labelOf = (kind: Concern['kind']): string => (kind === 'versions' ? 'several versions' : concerns[kind][0]);
+function labelOf(kind: Concern['kind']): string {
+  // In the terminal, this label is followed by their points.
+  if (kind === 'versions') return 'several versions';
+  // Many programs with a mistake have this flag, so it must not look like the rare one for a program without any.
+  if (kind === 'hidden') return 'not established, after a mistake';
+  return concerns[kind][0];
+}
 
 export function overviewRows({ rows, labs, columns }: Term): OverviewRow[] {
   return rows.map((row) => {
@@ -72,7 +77,7 @@ export function overviewRows({ rows, labs, columns }: Term): OverviewRow[] {
         return assignment.weight === 0 ? [] : { column, label: 'not on its roster', isUrgent: true };
       if (awaitsRegrade(row, lab)) return { column, label: 'waits for the update', isUrgent: false };
       const kinds = [...grade.doubts.map(({ kind }) => kind), ...(saved.get(assignment.name)?.concerns ?? [])];
-      const labels = new Set(kinds.filter((it) => isOpen(it, grade) && it !== 'hidden').map(labelOf));
+      const labels = new Set(kinds.filter((it) => isOpen(it, grade)).map(labelOf));
       const isUrgent = grade.status === 'pending';
       if (isUrgent) return { column, label: [...labels][0] ?? 'no grade', isUrgent };
       return [...labels, ...(grade.late && !grade.isOverridden ? [grade.late] : [])].map((label) => ({
@@ -91,6 +96,7 @@ export function labSummaries(term: Term, cwd: string, offer: Offer): LabSummary[
   return term.labs.map((saved) => {
     const { assignment, students, out } = saved;
     const classPage = join(out, 'class.html');
+    const { lines, version } = dismissalLines(saved, cwd);
     return {
       name: assignment.name,
       title: assignment.lab.title,
@@ -100,6 +106,7 @@ export function labSummaries(term: Term, cwd: string, offer: Offer): LabSummary[
         ...students.flatMap(({ work }) => (work.isEnrolled ? [] : (work.upload ?? work.name))),
         ...(saved.skipped ?? []),
       ],
+      dismissals: { lines, version },
       classPage: existsSync(classPage) ? offer(classPage) : undefined,
       folder: shownFrom(cwd, out),
       downloads: downloadsIn(out, offer),
@@ -141,7 +148,7 @@ function labWork(saved: SavedClass, row: TermRow, grade: Grade | undefined, isSt
   const own = review?.students.find(({ id }) => id === work?.id);
   const program = programIn(out, student);
   const score = program?.score;
-  const hasReport = student && program && reportFor(saved, student, program) !== undefined;
+  const report = student && program && reportFor(saved, student, program);
   const all: Concern[] = [...(grade?.doubts ?? []), ...(own?.concerns ?? [])];
   const { lines, version } = linesFor(row, saved, cwd);
   const { when, deadline } = timesOf(work ?? {}, terms, row.adjustments.get(assignment.name) ?? []);
@@ -164,8 +171,8 @@ function labWork(saved: SavedClass, row: TermRow, grade: Grade | undefined, isSt
         line: line ? lineOf(line) : undefined,
       })),
     tests: typeof work?.score === 'object' ? work.score : undefined,
-    parts: score?.parts.map((it) => calculationOf(it, score)) ?? [],
-    report: hasReport
+    parts: score?.parts.map((it) => calculationOf(it, score, report)) ?? [],
+    report: report
       ? `report?${new URLSearchParams({ lab: assignment.name, id: student.work.id, v: program.task })}`
       : undefined,
     specification: `site/labs/${assignment.lab.id}-spec.html`,
@@ -182,7 +189,17 @@ function lineOf(text: string): Line {
   return { student, kind, value: value.replace(/^(POINTS|TIME|PATH)$|(?<=\+ )BONUS$/, ''), reason: '' };
 }
 
-function calculationOf(part: PartResult, { unattempted = [] }: Score): PartCalculation {
+/** A counterexample is shrunk, so its nodes and ids may differ from those of the run that first violated the rule. */
+function reasonInFeedback({ id, verdict, because }: PropertyResult, report: GradeReport | undefined): string {
+  const failure = report?.failures.find((it) => it.id === id && it.verdict === verdict);
+  return failure?.because ?? because ?? '';
+}
+
+function calculationOf(
+  part: PartResult,
+  { unattempted = [] }: Score,
+  report: GradeReport | undefined,
+): PartCalculation {
   const { id, title, bonus, points, of, properties, charges, refund, cap } = part;
   const name = `Part ${id}${bonus ? ' (bonus)' : ''} · ${title}`;
   if (unattempted.includes(id)) return { title: `${name}: not attempted`, points, of, losses: [] };
@@ -191,7 +208,7 @@ function calculationOf(part: PartResult, { unattempted = [] }: Score): PartCalcu
     ...rules.map((it) => ({
       points: it.of - it.points,
       rule: it.id,
-      text: `${verdictWords[it.verdict]}. ${it.because ?? ''}`,
+      text: `${verdictWords[it.verdict]}. ${reasonInFeedback(it, report)}`,
     })),
     ...charges.map((it) => ({ points: it.of, rule: it.id, text: chargeSentence(it, part) })),
     ...(refund === undefined ? [] : [{ points: -refund, text: `Refunded, because ${refundWords}.` }]),

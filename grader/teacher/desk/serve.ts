@@ -23,6 +23,7 @@ const calls: Record<keyof DeskApi, true> = {
   student: true,
   program: true,
   adjust: true,
+  undoDismissal: true,
   assessment: true,
   question: true,
   mark: true,

@@ -81,7 +81,7 @@ export class AdjustmentForm {
     return html`<li>
       <span><b>${what}</b>${isOwn ? '' : ` for ${scope}`}<br>${reason}</span>
       <button type="button" aria-label="Undo ${what}" @click=${() => this.apply({ remove: nth })}>
-        Undo${isOwn || whom === NOBODY ? '' : ` for ${scope}`}</button>
+        Undo${isOwn ? '' : ` for ${scope}`}</button>
     </li>`;
   }
 

@@ -8,6 +8,7 @@ export interface DeskApi {
   /** The files that were graded. `id`: see `LabWork`. */
   program(request: { readonly lab: string; readonly id: string }): Files;
   adjust(request: AdjustmentEdit): StudentPage;
+  undoDismissal(request: DismissalEdit): Overview;
   /** `assessment`, here and below: the `key` of an `AssessmentSummary`. */
   assessment(request: { readonly assessment: string }): AssessmentPage;
   question(request: QuestionAddress): QuestionPage;
@@ -65,6 +66,8 @@ export interface LabSummary {
   readonly isStale: boolean;
   /** The uploads that count for nobody on the roster, and have not been dismissed. */
   readonly strays: readonly string[];
+  /** The adjustments that dismiss an upload. `version` changes whenever `lines` do. */
+  readonly dismissals: { readonly lines: readonly Line[]; readonly version: string };
   /** About returning its feedback. */
   readonly advice: string | undefined;
   readonly classPage: string | undefined;
@@ -170,6 +173,11 @@ export interface AdjustmentEdit {
   readonly version: string;
   /** `remove`: an index into the student's lines. */
   readonly change: { readonly add: Line } | { readonly remove: number };
+}
+
+/** `version` and `remove` refer to the `dismissals` of a `LabSummary`. */
+export interface DismissalEdit extends Pick<AdjustmentEdit, 'lab' | 'version'> {
+  readonly change: { readonly remove: number };
 }
 
 export interface AssessmentPage extends AssessmentSummary {

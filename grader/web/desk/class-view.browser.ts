@@ -1,7 +1,7 @@
 /** The class: what needs attention, and the gradebook. */
 import { html, nothing } from 'lit-html';
 import { plural } from '../../views/reports/style.ts';
-import type { AssessmentSummary, Overview, OverviewRow } from './api.ts';
+import type { AssessmentSummary, LabSummary, Overview, OverviewRow } from './api.ts';
 import { matching, type Order, type SortKey, sorted } from './class-order.ts';
 import { call, capitalised, type Host, hrefOf, jobButton, onSubmit, type View } from './host.browser.ts';
 
@@ -48,7 +48,8 @@ export class ClassView implements View {
   }
 
   private labCards() {
-    return this.overview.labs.map(({ name, isStale, strays }) => {
+    return this.overview.labs.map((lab) => {
+      const { name, isStale, strays } = lab;
       const stale = html`<li class="card warning"><b>Lab ${name}</b> has changes that are not in its feedback yet.
         ${jobButton(this.host, { kind: 'class', lab: name }, `Update lab ${name}`)}</li>`;
       const unowned = html`<li class="card warning"><details>
@@ -56,8 +57,24 @@ export class ClassView implements View {
         <ul>${strays.map((it) => html`<li>${it}</li>`)}</ul>
         To count one, open its owner's page and choose it there. To dismiss one, choose it for "nobody" on any page.
       </details></li>`;
-      return [isStale ? stale : nothing, strays.length > 0 ? unowned : nothing];
+      return [isStale ? stale : nothing, strays.length > 0 ? unowned : nothing, this.dismissals(lab)];
     });
+  }
+
+  private dismissals({ name, dismissals: { lines, version } }: LabSummary) {
+    if (lines.length === 0) return nothing;
+    const undo = (remove: number) =>
+      this.host.save(async () => {
+        this.overview = await call('undoDismissal', { lab: name, version, change: { remove } });
+      });
+    const items = lines.map(
+      ({ value, reason }, nth) => html`<li><span><b>${value}</b><br>${reason}</span>
+        <button type="button" aria-label="Undo the dismissal of ${value}" @click=${() => undo(nth)}>Undo</button></li>`,
+    );
+    return html`<li class="card"><details>
+      <summary><b>Lab ${name}:</b> ${plural(lines.length, 'dismissed upload')}</summary>
+      <ul class="adjustments">${items}</ul>
+    </details></li>`;
   }
 
   private gradebook() {

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { UsageError } from '../../../grading/course/errors.ts';
 import { shownFrom } from '../../../student/hand-in/files.ts';
-import { type AdjustmentEdit, type Line, NOBODY } from '../../../web/desk/api.ts';
+import { type AdjustmentEdit, type DismissalEdit, type Line, NOBODY } from '../../../web/desk/api.ts';
 import { columnOf, normalText, readTable, type Table, tableText } from '../csv.ts';
 import { hashOf } from '../grading/version.ts';
 import { writeDurably } from '../records/durable.ts';
@@ -11,7 +11,7 @@ import { Conflict } from '../records/lock.ts';
 import { replaceFiles } from '../results/own-files.ts';
 import { reviewIn } from '../results/review.ts';
 import { isBelow } from '../submissions/attempts.ts';
-import { COLUMNS } from './adjustments.ts';
+import { type Adjustment, COLUMNS, dismissalsFor } from './adjustments.ts';
 import { lossesBetween, recordedAt, recordGrades, recordPlaceIn } from './record.ts';
 import { adjustmentsFileOf, gradeHash, resultFolders, type SavedClass } from './saved.ts';
 import {
@@ -32,9 +32,19 @@ function tableOf({ adjustmentsFile }: SavedClass, cwd: string): Table {
 
 /** The lines that apply to the student in this lab, in ascending order of precedence. Throws a UsageError. */
 export function linesFor(row: TermRow, saved: SavedClass, cwd: string) {
+  const own = (row.adjustments.get(saved.assignment.name) ?? []).filter(({ kind }) => kind !== 'dismissal');
+  return linesOf(own, saved, cwd);
+}
+
+/** The lines that dismiss an upload. They belong to the lab, and not to any student. Throws a UsageError. */
+export const dismissalLines = (saved: SavedClass, cwd: string) =>
+  linesOf(dismissalsFor(saved.assignment.name, saved.adjustments), saved, cwd);
+
+function linesOf(adjustments: readonly Adjustment[], saved: SavedClass, cwd: string) {
   const table = tableOf(saved, cwd);
-  const own = row.adjustments.get(saved.assignment.name) ?? [];
-  const rows = own.flatMap(({ place }) => table.rows.find(({ line }) => place === `${table.shown}:${line}`) ?? []);
+  const rows = adjustments.flatMap(
+    ({ place }) => table.rows.find(({ line }) => place === `${table.shown}:${line}`) ?? [],
+  );
   const lines = rows.map(({ cells }): Line => {
     const cell = (name: string) => normalText(cells[columnOf(table, name)] ?? '');
     return { student: cell('student'), kind: cell('kind').toLowerCase(), value: cell('value'), reason: cell('reason') };
@@ -52,11 +62,13 @@ export const foldersToAdjust = (source: TermSource): string[] => [
  * Writes the edit, and records the grades that it changes. The caller must hold the locks on `foldersToAdjust`. Throws
  * a `Conflict` or another UsageError before it writes anything, or an `Unwritten`.
  */
-export function editAdjustments(source: TermSource, { lab, id, version, change }: AdjustmentEdit): void {
+export function editAdjustments(source: TermSource, edit: AdjustmentEdit | DismissalEdit): void {
+  const { lab, version, change } = edit;
   const { cwd } = source;
   const before = termSoFar(source);
   const saved = labNamed(lab, before.labs);
-  const { table, rows, ...current } = linesFor(studentNamed(id, before), saved, cwd);
+  const { table, rows, ...current } =
+    'id' in edit ? linesFor(studentNamed(edit.id, before), saved, cwd) : dismissalLines(saved, cwd);
   if (current.version !== version)
     throw new Conflict('Nothing was changed, because these adjustments have been changed elsewhere. Check them first.');
   const kept = table.rows.filter((it) => !('remove' in change && it === rows[change.remove]));
