@@ -72,6 +72,24 @@ export function capSentences(parts: readonly PartResult[]): string[] {
   });
 }
 
+/** A sentence names at most this many rules. */
+const LOSSES_MAX = 3;
+
+/** A part that is below its cap owes its score to its rules, which a sentence on the cap alone would hide. */
+function belowCapSentence({ id, properties, charges }: PartResult): string {
+  const losses = [
+    ...properties.map((it) => ({ rule: it.id, lost: it.of - it.points })),
+    ...charges.map((it) => ({ rule: it.id, lost: it.of })),
+  ]
+    .filter(({ lost }) => lost > 0)
+    .sort((a, b) => b.lost - a.lost);
+  const others = losses.slice(LOSSES_MAX);
+  const words = losses.slice(0, LOSSES_MAX).map(({ rule, lost }) => `${plural(lost, 'point')} for ${rule}`);
+  const rest = others.reduce((sum, { lost }) => sum + lost, 0);
+  if (rest > 0) words.push(`${plural(rest, 'point')} for ${plural(others.length, 'other rule')}`);
+  return `The cap takes nothing from part ${id}${words.length === 0 ? '' : `, which already lacks ${listOf(words)}`}.`;
+}
+
 export const chargeSentence = ({ id, of }: PropertyResult, part: PartResult): string =>
   `${id} is a rule of an earlier part, but the tests of part ${part.id} found the violation, so part ${part.id} ` +
   `loses up to ${plural(of, 'point')} for it.`;
@@ -115,7 +133,8 @@ function extraRunSentences(tests: GradeReport['tests']): string[] {
   if (storms.length === 0) return [];
   const extra = storms.reduce((sum, { runs }) => sum + (runs.extra ?? 0), 0);
   const parts = partWords([...new Set(storms.map(({ part }) => part))].sort());
-  return [`To see how far the failures reach, the storms of ${parts} did ${plural(extra, 'extra run')}.`];
+  const outcome = storms.every(({ verdict }) => verdict === 'passed') ? ', and found no failure' : '';
+  return [`To see how far the failures reach, the storms of ${parts} did ${plural(extra, 'extra run')}${outcome}.`];
 }
 
 /** The sentences that go with the score. A cap goes unmentioned if its part has no points, or waits. */
@@ -123,8 +142,10 @@ export function scoreSentences(report: GradeReport): string[] {
   const { parts, asked, tests, lesson } = report;
   if (asked.test !== null) return skippedSentences(tests);
   const [only] = asked.part === null ? [] : parts;
+  const capped = parts.filter((it) => it.cap !== null && uncappedPoints(it) > 0 && !lesson?.waiting.includes(it.id));
   return [
-    ...capSentences(parts.filter((part) => uncappedPoints(part) > 0 && !lesson?.waiting.includes(part.id))),
+    ...capSentences(capped),
+    ...capped.filter((it) => cappedPoints(it) === 0).map(belowCapSentence),
     ...unshownHarmWords(report),
     ...ownNodesSentences(parts),
     ...refundSentences(parts),
