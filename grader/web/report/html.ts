@@ -17,14 +17,15 @@ import { singleFilePage } from '../page/document.ts';
 import { shellOf } from '../page/shell.ts';
 import type { ReportPageData } from './page-data.ts';
 
-/** `text`: what a reader without JavaScript gets. `lead`: paragraphs to put above the results. All are plain text. */
+/** `text`: what a reader without JavaScript gets. All strings are plain text. */
 async function reportPage(
   title: string,
   text: string,
   data: ReportPageData,
-  lead: readonly string[] = [],
+  { headline, lead = [] }: Pick<HtmlOptions, 'headline' | 'lead'> = {},
 ): Promise<string> {
-  const paragraphs = lead.map((it) => `<p>${escaped(it)}</p>`).join('');
+  const heading = headline === undefined ? '' : `<h2 class="headline">${escaped(headline)}</h2>`;
+  const paragraphs = heading + lead.map((it) => `<p>${escaped(it)}</p>`).join('');
   const content =
     `${paragraphs && `<div class="report-view"><div class="card lead">${paragraphs}</div></div>`}` +
     `<div id="results"></div><noscript><pre class="text-report">${escaped(text)}</pre></noscript>`;
@@ -75,6 +76,8 @@ const ownFiles = (program: Source | undefined) => program && ownFilesOf(program)
 export interface HtmlOptions extends Omit<ReportNotes, 'baselines'> {
   /** Paragraphs of plain text, to go above the results. */
   readonly lead?: readonly string[];
+  /** A sentence above those that matters more than the report's points, such as the grade. */
+  readonly headline?: string | undefined;
   /** Where the counterexamples were saved. Default: they were not saved. */
   readonly runsFolder?: string | undefined;
   /** The id of the failure to start with. Default: the most important one. */
@@ -84,7 +87,7 @@ export interface HtmlOptions extends Omit<ReportNotes, 'baselines'> {
 }
 
 export function renderHtml(report: GradeReport, options: HtmlOptions = {}): Promise<string> {
-  const { lead, runsFolder, show, engineNotes, typeErrors, files, textFile } = options;
+  const { runsFolder, show, engineNotes, typeErrors, files, textFile } = options;
   const notes = { engineNotes, typeErrors, files };
   const title = `Lab ${shortLab(report.lab.id)} · ${report.lab.title} · ${programName(report.program)}`;
   const saving = runsFolder === undefined ? { saved: false } : { runsFolder };
@@ -97,7 +100,7 @@ export function renderHtml(report: GradeReport, options: HtmlOptions = {}): Prom
   const smaller = runsFolder === undefined ? report : withoutHugeRuns(report, chosen ?? topics[0]?.id);
   const shown = { ...notes, report: smaller, runsFolder };
   const data = { kind: 'report', shown, chosen } as const;
-  return reportPage(sanitised(title, true), text, data, lead);
+  return reportPage(sanitised(title, true), text, data, options);
 }
 
 /** The context of a run, such as the header of its transcript. */

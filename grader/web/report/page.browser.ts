@@ -39,7 +39,8 @@ if (data.kind === 'report') {
   if (data.chosen !== undefined) view.choose(data.chosen);
   const first = view.firstLine();
   if (first !== undefined) {
-    view.revealChosen();
+    // What stands above the results, such as the grade, is to be read first.
+    if (document.querySelector('.lead') === null) view.revealChosen();
     code?.scrollTo(first, false);
   }
 } else {

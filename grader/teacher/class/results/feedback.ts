@@ -13,6 +13,7 @@ import { renderJson } from '../../../views/reports/json.ts';
 import { hang } from '../../../views/reports/layout.ts';
 import { plainPage } from '../../../views/reports/style.ts';
 import { renderText } from '../../../views/reports/text.ts';
+import { isUnstarted } from '../../../views/reports/unstarted.ts';
 import { withoutFont } from '../../../web/page/font.ts';
 import { staticPage } from '../../../web/page/pages.ts';
 import { renderHtml } from '../../../web/report/html.ts';
@@ -30,17 +31,20 @@ type Source = Pick<Program, 'files' | 'given'>;
 /** A student, or without `grade` a group. */
 type Addressee = Pick<Result, 'name' | 'concerns'> & Partial<Pick<Result, 'grade' | 'score' | 'unconfirmed'>>;
 
+const gradeSentence = ({ points, bonus }: Grade): string =>
+  `Your grade is ${points} out of 100${bonus === 0 ? '' : `, with a bonus of ${bonus}`}.`;
+
 /** Nothing, if the report says it all. */
 function gradeWords(grade: Grade | undefined, report: GradeReport | undefined): string[] {
   if (grade === undefined && report === undefined) return ["This is your group's feedback."];
   if (grade === undefined)
     return ["This is your group's report. Your own grade may differ, because of an extension, for example."];
-  const { status, points, bonus, notes } = grade;
+  const { status, notes } = grade;
   if (status === 'missing') return ['We received no upload from you.', ...notes];
   if (status === 'pending') return ['Your work has not received a grade yet. Please talk to your teacher.', ...notes];
   if (status === 'excused' || (notes.length === 0 && report !== undefined)) return [...notes];
   const tests = report === undefined ? [] : ['The report below has the points from the tests alone.'];
-  return [`Your grade is ${points} out of 100${bonus === 0 ? '' : `, with a bonus of ${bonus}`}.`, ...notes, ...tests];
+  return [gradeSentence(grade), ...notes, ...tests];
 }
 
 /** In a split lab, the report also has the earlier parts that this assignment builds on. */
@@ -89,7 +93,10 @@ export async function feedbackOf(
   });
   if (report === undefined)
     return plainFeedback(title, [...grade, ...remarks, ...(result.score === undefined ? [] : [withheldWords(lab)])]);
-  const transcripts = savedRunsOf(report).flatMap(({ transcript }) => transcript ?? []);
+  // The report shows no failure of a bonus part that has not been started.
+  const leftAlone = report.parts.filter((it) => it.bonus && isUnstarted(report, it)).map(({ id }) => id);
+  const failures = report.failures.filter(({ part }) => !leftAlone.includes(part));
+  const transcripts = savedRunsOf({ failures }).flatMap(({ transcript }) => transcript ?? []);
   if (transcripts.length > 0)
     remarks.push(
       'feedback.html has a counterexample for each failure, or the command that opens it. ' +
@@ -98,13 +105,15 @@ export async function feedbackOf(
     );
   const replaying = ' feedback.txt explains how to replay the counterexamples with your own program.';
   const files = program && ownFilesOf(program);
+  const headline = result.grade?.status === 'graded' ? gradeSentence(result.grade) : undefined;
   const page = await renderHtml(report, {
     files,
     runsFolder: RUNS,
     textFile: 'feedback.txt',
+    headline: grade.find((it) => it === headline),
     lead: [
       `${title}.${transcripts.length === 0 ? '' : replaying}`,
-      ...grade,
+      ...grade.filter((it) => it !== headline),
       ...result.concerns.filter(({ kind }) => kind === 'choice' || kind === 'ignored').map(({ text }) => text),
     ],
   });

@@ -235,6 +235,14 @@ describe('platforms', () => {
   });
 });
 
+test('feedback has no runs of a bonus part that has not been started', async () => {
+  const report = reportWithHarm();
+  const failures = report.failures.map((it) => ({ ...it, part: 'D' }));
+  const hasRuns = async (unstarted: string[]) =>
+    (await feedbackOf(lab, of('Ada', '1', half), { ...report, failures, unstarted })).has('runs/harm.lockstep');
+  expect([await hasRuns([]), await hasRuns(['D'])]).toEqual([true, false]);
+});
+
 test('feedback on a split lab says which parts count', async () => {
   const textFor = async (parts?: string[]) =>
     (await feedbackOf(lab, of('Ada', '1', testedOf(half, parts)), half)).get('feedback.txt');
