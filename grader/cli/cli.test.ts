@@ -48,6 +48,7 @@ const refusing = fakeJudge(() =>
 const conversations: readonly (readonly [line: string, changes?: Parameters<typeof fakeContext>[0]])[] = [
   [''],
   ['help grade'],
+  ['help lectures build'],
   ['list'],
   ['grde 01'],
   ['grade --path ada'],

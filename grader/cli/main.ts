@@ -51,6 +51,9 @@ async function commandLineOf(context: Context): Promise<CommandLine> {
   return new CommandLine(context, teacherCommands);
 }
 
+const commandNamed = (name: string | undefined, parent: Command | undefined): Command | undefined =>
+  parent?.commands.find((it) => it.name() === name);
+
 class CommandLine {
   private code: ExitCode = exit.ok;
   private readonly context: Context;
@@ -110,13 +113,17 @@ class CommandLine {
   }
 
   async run(argv: readonly string[]): Promise<ExitCode> {
+    const [first, name, subcommand] = argv;
+    // Commander's `help` reads only one word.
+    const nested = first === 'help' ? commandNamed(subcommand, commandNamed(name, this.program)) : undefined;
     if (argv.length === 0) this.program.outputHelp();
+    else if (nested !== undefined) nested.outputHelp();
     else await this.program.parseAsync([...argv], { from: 'user' });
     return this.code;
   }
 
   isForTeachers(name: string | undefined): boolean {
-    return this.program.commands.some((it) => it.name() === name && it.helpGroup() === teachersHeading);
+    return commandNamed(name, this.program)?.helpGroup() === teachersHeading;
   }
 
   private command(usage: string, description: string, options?: CommandOptions): Command {
