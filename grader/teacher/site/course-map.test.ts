@@ -32,10 +32,10 @@ test('our chapters build only on earlier ones, and fit into four lanes', () => {
   const routes = routesOf(ours);
   expect(routes.map(({ name, from, into }) => [from?.id, name, into?.id])).toEqual([
     [undefined, undefined, undefined],
-    ['00', 'Consensus', undefined],
     ['00', 'Storage', undefined],
     ['00', 'Order', undefined],
     ['00', 'Transactions', '10'],
+    ['00b', 'Consensus', undefined],
     ['06', 'Going further', undefined],
   ]);
   expect(layOutAcross(ours, routes)).toMatchObject({ lanes: 4, steps: 10 });
