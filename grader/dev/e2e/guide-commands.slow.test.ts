@@ -402,15 +402,14 @@ describe('a teacher', () => {
   test('installs', async () => {
     const version = kitVersion();
     await run('npm pack');
-    cwd = at('../downloads');
+    cwd = at('../my-course');
     mkdirSync(cwd);
     renameSync(join(clone, `lockstep-${version}.tgz`), at(`lockstep-${version}.tgz`));
     // Our own .npmrc tells npx to install nothing, and npm passes that on to the tests. A teacher would say yes.
     const { npm_config_yes: original } = process.env;
     vi.stubEnv('npm_config_yes', 'true');
     onTestFinished(() => void vi.stubEnv('npm_config_yes', original));
-    await run(`npx --package ./lockstep-${version}.tgz lockstep init my-course`);
-    cwd = at('my-course');
+    await run(`npx --package ./lockstep-${version}.tgz lockstep init .`);
     await run('npm install');
     await run('npx lockstep list', /^0 .*Warm-up/);
     symlinkSync(clone, at('../lockstep'));
