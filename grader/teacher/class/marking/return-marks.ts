@@ -60,7 +60,7 @@ function settingOf(question: Question): string {
     case 'handler':
       return `${question.cause}.`;
     case 'restart':
-      return `${question.node} crashes and restarts. The fields are ${question.fields.map(([name]) => name).join(', ')}.`;
+      return `${question.node} crashes and restarts, with the fields that are shown on your sheet.`;
     case 'mutation':
       return `Line ${question.mutation.line} of ${question.mutation.file} is changed, as shown on your sheet.`;
     default:
