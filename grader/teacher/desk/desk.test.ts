@@ -19,6 +19,7 @@ import {
   worksheet,
   write,
 } from '../class/gradebook/fake-class.fixture.ts';
+import type { Grade } from '../class/gradebook/grade.ts';
 import { Busy, Conflict, exclusively } from '../class/records/lock.ts';
 import { writeRecords } from '../class/records/store.ts';
 import { deskAt, deskOptions, openTab } from './desk.fixture.ts';
@@ -251,15 +252,25 @@ describe('exports', () => {
   const course = `${courseOf()
     .replace(/late.*\n/, '')
     .replace(/, release.*\}/, ' }')}marks: [{ name: exam 1, weight: 1, file: exam.csv }]`;
-  const marksOf = (a: string, b: string, c: string) =>
-    `id,cause (of 10),cause comment,mark,out of,to check\n${a},5,A & <b>,,10,\n${b},,,excused,10,\n${c},,,,10,`;
+  /** Every status, and a mark of 0, which is not the same as none. */
+  const students: Record<Grade['status'] | 'zero', { name: string; cells: string }> = {
+    graded: { name: 'Ada', cells: '5,A & <b>,' },
+    excused: { name: 'Bob', cells: ',,excused' },
+    pending: { name: 'Cy', cells: ',,' },
+    missing: { name: 'Di', cells: ',,missing' },
+    zero: { name: 'Ed', cells: '0,,' },
+  };
+  const people = Object.values(students).map((it, nth) => ({ ...it, id: nth + 1 }));
+  const marksBy = (key: 'name' | 'id') =>
+    ['id,cause (of 10),cause comment,mark,out of,to check', ...people.map((it) => `${it[key]},${it.cells},10,`)].join(
+      '\n',
+    );
 
   test('for Moodle have each column in a file of its own, without those who have no grade', async () => {
-    const people = ['Ada', 'Bob', 'Cy'].map((name, nth) => ({ name, id: nth + 1 }));
     const root = courseWith({
       'course.yaml': course,
       'roster.csv': worksheet(people),
-      'exam.csv': marksOf('Ada', 'Bob', 'Cy'),
+      'exam.csv': marksBy('name'),
       ...uploads('lab', Object.fromEntries(people.map(({ name, id }) => [`${name}_${id}_assignsubmission_file`, 90]))),
     });
     await graded(root, lab);
@@ -272,16 +283,25 @@ describe('exports', () => {
     expect(read('moodle-exam-1.csv')).toEqual([
       'Email address,Full name,exam 1,exam 1 (feedback)',
       's1@example.invalid,Ada,50,On cause: A &amp; &lt;b>.',
+      's5@example.invalid,Ed,0,',
     ]);
-    expect(read('moodle-total.csv').slice(1)).toEqual(['s1@example.invalid,Ada,70,', 's2@example.invalid,Bob,90,']);
+    expect(read('moodle-total.csv').slice(1)).toEqual([
+      's1@example.invalid,Ada,70,',
+      's2@example.invalid,Bob,90,',
+      's4@example.invalid,Di,45,',
+      's5@example.invalid,Ed,45,',
+    ]);
     expect(deskAt(root).overview()).toMatchObject({ isStale: false, downloads: { length: 3 } });
   });
 
   test('for Canvas have its ids and excuses, and say when the total is not final', async () => {
     const root = courseWith({
       'course.yaml': course,
-      'roster.csv': 'Student,ID,SIS User ID,SIS Login ID,Section\nAda,11,,,S\nBob,12,,,S\nCy,13,,,S',
-      'exam.csv': marksOf('11', '12', '13'),
+      'roster.csv': [
+        'Student,ID,SIS User ID,SIS Login ID,Section',
+        ...people.map(({ name, id }) => `${name},${id},,,S`),
+      ].join('\n'),
+      'exam.csv': marksBy('id'),
       ...uploads('lab', { Ada: 90 }),
     });
     await graded(root, lab);
@@ -290,7 +310,14 @@ describe('exports', () => {
       readFileSync(join(root, 'results/exports', name), 'utf8')
         .trim()
         .split('\r\n');
-    expect(read('canvas-exam-1.csv').slice(1)).toEqual(['Points Possible,,,,,100', 'Ada,11,,,S,50', 'Bob,12,,,S,EX']);
+    expect(read('canvas-exam-1.csv').slice(1)).toEqual([
+      'Points Possible,,,,,100',
+      'Ada,1,,,S,50',
+      'Bob,2,,,S,EX',
+      'Ed,5,,,S,0',
+    ]);
+    // Only Ada has handed in the lab. A total of 0 is exported, and Cy's, which is pending, is not.
+    expect(read('canvas-total.csv').slice(2)).toEqual(['Ada,1,,,S,70', 'Bob,2,,,S,0', 'Di,4,,,S,0', 'Ed,5,,,S,0']);
     expect(read('canvas-total.csv')[0]).toMatch(/,Term total$/);
     rmSync(join(root, 'exam.csv'));
     termIn(root, 'results').save(true, 'results/other.csv');

@@ -10,6 +10,7 @@ import { RECORDS, writeRecords } from '../records/store.ts';
 import { recordGrades, recordPlaceIn } from './record.ts';
 import { saveClass } from './saved.fixture.ts';
 import { termOf } from './term.ts';
+import { termExports } from './term-exports.ts';
 import { writeGradebook } from './term-table.ts';
 import { adjustmentsFile, afterDue, assignmentNamed, courseFileWith, late, scoreOf, workOf } from './work.fixture.ts';
 
@@ -95,6 +96,23 @@ test('before any lab is graded, marks need the roster', () => {
   expect(() => term()).toThrow(/set "roster".*class 00 SUBMISSIONS/);
   expect(() => term({ roster, marks: [column('oral')] })).toThrow(/^No lab has results in \S+ To grade/);
   expect(() => termOf([join(results, 'a'), join(results, 'b')], undefined, results)).toThrow(/in a, b\..*class LAB/);
+});
+
+test('no export replaces another, and Moodle gets ids unless every student has an email address', () => {
+  const marks = 'id,mark\nada@x,5\nbob,6';
+  const { results, column, term } = newTerm({ 'total.csv': marks, 'a b.csv': marks, 'a-b.csv': marks });
+  saveClass(results, first, [workOf('ada', { aliases: ['ada@x'] }), workOf('bob')]);
+  const whole = term({ marks: ['total', 'a b', 'a-b'].map((name) => column(name)) });
+  const files = termExports({ ...whole, platforms: ['moodle', 'canvas'] }, 'gradebook.csv');
+  expect([...files.keys()]).toEqual(
+    ['moodle', 'canvas'].flatMap((it) =>
+      ['total-2', 'a-b', 'a-b-2', 'total'].map((name) => `exports/${it}-${name}.csv`),
+    ),
+  );
+  expect(files.get('exports/moodle-a-b.csv')).toBe(
+    'ID number,Full name,a b,a b (feedback)\r\nada,ADA,50,\r\nbob,BOB,60,\r\n',
+  );
+  expect(files.get('exports/canvas-a-b.csv'), 'nobody is known to be on Canvas').toMatch(/Possible,+100\r\n$/);
 });
 
 test('a grade falls only on request, and both histories show it', () => {
