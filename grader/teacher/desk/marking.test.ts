@@ -2,13 +2,14 @@
 import '../class/quiz/fake-quiz.fixture.ts';
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
 import { unzipSync } from 'fflate';
 import { describe, expect, test, vi } from 'vitest';
 import { losingPowerAtEveryWrite } from '#dev/failing-writes';
 import { winningHandIn } from '#dev/hand-in';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
-import type { Marking } from '../../web/desk/api.ts';
+import type { Marking, RubricItem } from '../../web/desk/api.ts';
 import type { HandIn } from '../../web/exam/page-data.ts';
 import { flawsWith } from '../class/exam/flaws.fixture.ts';
 import { markExam } from '../class/exam/mark-exam.ts';
@@ -17,6 +18,7 @@ import { setExam } from '../class/exam/set-exam.ts';
 import { courseWith, graded, termIn, uploads, write } from '../class/gradebook/fake-class.fixture.ts';
 import { quizzed } from '../class/quiz/fake-quiz.fixture.ts';
 import { Conflict } from '../class/records/lock.ts';
+import { readRecords } from '../class/records/store.ts';
 import { deskAt } from './desk.fixture.ts';
 
 vi.mock(import('../check/flaws.ts'), () => ({
@@ -211,6 +213,74 @@ describe('a mark', () => {
     expect((await edit(1)).answers).toMatchObject([{ mark: '1.5', comment: 'Half. See me.' }]);
     await expect(edit(2)).rejects.toThrow(Conflict);
   });
+});
+
+test('an edit changes what it names and nothing else, and a refused one changes nothing', async () => {
+  const { root, desk, handIns, handIn, addressOf, rowOf } = await newExam();
+  const [first, , third] = handIns;
+  await handIn({
+    a: withFirst(first, { history: ['one'], cause: 'One.' }),
+    c: withFirst(third, { history: ['two'], cause: 'Two.' }),
+  });
+  const questions = { run: addressOf(0), cause: addressOf(1) };
+  type Name = keyof typeof questions;
+  const everything = () => {
+    const { rubrics, ...records } = readRecords(join(root, assessment)) ?? {};
+    const parts: Record<string, unknown> = { records };
+    for (const [name, address] of Object.entries(questions)) {
+      const { rubric, answers } = desk.question(address);
+      parts[`${name} rubric`] = rubric;
+      for (const [nth, { mark, comment }] of answers.entries()) parts[`${name} ${nth}`] = { mark, comment };
+    }
+    return parts;
+  };
+  let before = everything();
+  const changesBy = async (edit: Promise<unknown>) => {
+    const refusal = await edit.then(
+      () => undefined,
+      (error: Error) => error.message,
+    );
+    const after = everything();
+    const changes = Object.entries(after).filter(([name, it]) => !isDeepStrictEqual(it, before[name]));
+    before = after;
+    return { refusal, ...Object.fromEntries(changes) };
+  };
+  const setItem = (name: Name, index: number, item?: RubricItem) =>
+    changesBy(desk.editRubric({ ...questions[name], rubric: desk.question(questions[name]).rubric, index, item }));
+  const give = (name: Name, nth: number, to: Marking) =>
+    changesBy(
+      desk.mark({ ...questions[name], answers: desk.question(questions[name]).answers.slice(nth, nth + 1), to }),
+    );
+
+  const [run = [], cause = []] = Object.values(questions).map((it) => desk.question(it).rubric);
+  const item = { points: 1, text: 'Half.' };
+  const half = { mark: '1', comment: 'Half.' };
+  const own = { mark: '1', comment: 'My own words.' };
+  expect(await setItem('run', run.length, item)).toEqual({ 'run rubric': [...run, item] });
+  expect(await setItem('cause', 1, item)).toEqual({ 'cause rubric': cause.with(1, item) });
+  expect(await give('run', 0, half)).toEqual({ 'run 0': half });
+  expect(await give('cause', 0, half)).toEqual({ 'cause 0': half });
+  expect(await give('cause', 1, own)).toEqual({ 'cause 1': own });
+  const more = { points: 1.5, text: 'More.' };
+  expect(await setItem('cause', 1, more)).toEqual({
+    'cause rubric': cause.with(1, more),
+    'cause 0': { mark: '1.5', comment: 'More.' },
+  });
+  for (const [wrong, refusal] of [
+    [{ points: 3, text: 'Too much.' }, 'is not a mark'],
+    [{ points: 1, text: ' ' }, 'needs a text'],
+    [cause[0], 'already has that item'],
+  ] as const)
+    expect(await setItem('cause', 1, wrong)).toEqual({ refusal: expect.stringContaining(refusal) });
+  expect(await setItem('cause', 1)).toEqual({ 'cause rubric': cause.toSpliced(1, 1) });
+
+  const row = { assessment, id: first.student, version: rowOf(first)?.version ?? '' };
+  const other = rowOf(third);
+  expect(await changesBy(desk.editRow({ ...row, change: { mark: '7' } }))).toEqual({});
+  expect(await changesBy(desk.editRow({ ...row, change: { mark: '8' } }))).toEqual({
+    refusal: expect.stringContaining('this row has been changed'),
+  });
+  expect([rowOf(first)?.result, rowOf(third)]).toEqual(['7', other]);
 });
 
 test('before the hand-ins have been read, the desk has the command that reads them', async () => {
