@@ -229,6 +229,31 @@ test('a log contains its earlier positions and those of its peers after restarts
   expect(reopen).toThrow(/lacks writes/);
 });
 
+test('all that a log knows about itself and its peers survives a compaction and a restart', () => {
+  const at = (records: number): Position => ({ boot: 'b', nth: 1, records });
+  const earlier = { replaced: 2, boots: { third: 5 }, peers: { s2: at(1), s3: at(2) } };
+  const wal = new Wal(path, identity, earlier, () => []);
+  // s2 stays silent, s3 moves on, s4 is new, and s5 is heard only just before the compaction.
+  wal.remember('s3', at(3));
+  wal.remember('s4', at(4));
+  wal.append([set('filler', 'x'.repeat(4 << 20))], false);
+  wal.remember('s5', at(5));
+  wal.append([set('a')], true);
+  wal.close();
+  expect(fs.statSync(path).size).toBeLessThan(1 << 20);
+  expect(wal.synced).toMatchObject({ nth: 4, records: 2 });
+
+  const known = {
+    replaced: 2,
+    boots: { third: 5, [wal.synced.boot]: 2 },
+    peers: { s2: at(1), s3: at(3), s4: at(4), s5: at(5) },
+  };
+  const compacted = replay(path, identity, () => {});
+  expect(compacted).toMatchObject(known);
+  new Wal(path, identity, compacted, () => []).close();
+  expect(replay(path, identity, () => {})).toMatchObject(known);
+});
+
 test('a replacement stands for the boots up to the last one that was known, and for no later one', () => {
   const wal = new Wal(path, identity, { ...noMetadata, replaced: 2 }, () => []);
   expect([1, 2, 3].map((nth) => wal.contains({ boot: 'b', nth, records: 9 }))).toEqual([true, true, false]);
