@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { defineConfig, type ViteUserConfig } from 'vitest/config';
+import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 // These only end a test that hangs. The longest takes under a minute, and a machine may be many times slower.
 const timeouts = { testTimeout: 600_000, hookTimeout: 600_000 };
@@ -66,11 +67,28 @@ function projectsOf(mode: string) {
   ];
 }
 
+/**
+ * Without timings from an earlier run, Vitest starts a project's largest files first. But the end-to-end tests are short
+ * files that run for long, and if one of them came last, the other cores would idle.
+ */
+class EndToEndFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const sorted = await super.sort(files);
+    const projects = [...new Set(sorted.map(({ project }) => project))];
+    const isEndToEnd = ({ moduleId }: TestSpecification) => moduleId.includes('/dev/e2e/');
+    return sorted.toSorted(
+      (a, b) =>
+        projects.indexOf(a.project) - projects.indexOf(b.project) || Number(isEndToEnd(b)) - Number(isEndToEnd(a)),
+    );
+  }
+}
+
 const kitTests = (mode: string): ViteUserConfig['test'] => ({
   // One line for each file. Single tests and their console output are listed only if they fail.
   reporters: [['default', { summary: false }], ...(process.env.GITHUB_ACTIONS ? ['github-actions' as const] : [])],
   slowTestThreshold: 2 ** 31,
   silent: 'passed-only',
+  sequence: { sequencer: EndToEndFirst },
   projects: projectsOf(mode).map((project) => ({
     test: {
       ...timeouts,
