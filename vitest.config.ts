@@ -68,8 +68,8 @@ function projectsOf(mode: string) {
 }
 
 /**
- * Without timings from an earlier run, Vitest starts a project's largest files first. But the end-to-end tests are short
- * files that run for long, and if one of them came last, the other cores would idle.
+ * Without timings from an earlier run, Vitest starts a project's largest files first. But the end-to-end tests are
+ * short files that run for long, and if one of them came last, the other cores would idle.
  */
 class EndToEndFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
