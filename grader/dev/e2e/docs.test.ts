@@ -72,7 +72,7 @@ describe('the README', () => {
   test('quotes the totals of the latest blind trial', () => {
     const figure = /\*\*\d+ of \d+\*\*/g;
     const sections = read('solutions/README.md').split('\n## ');
-    const latest = sections.findLast((section) => section.startsWith('The trial for version'));
+    const latest = sections.find((section) => section.startsWith('The latest blind trial'));
     expect(readme.match(figure)).toEqual(latest?.match(figure) ?? []);
   });
 });

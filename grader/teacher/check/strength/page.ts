@@ -59,10 +59,9 @@ none does, to those that are inconclusive.`)}`;
 
 const fullSeeds = (full: number | undefined): string => (full === undefined ? 'each storm’s default' : count(full));
 
-function summary({ variants, portedVariants, mutants, passing, trial, problems }: Statistics): string {
+function summary({ variants, portedVariants, mutants, passing, problems }: Statistics): string {
   const judged = mutants.killed + mutants.survivors.length;
   const rows = [
-    ['blind trial', trial === undefined ? 'no blind trial' : `[${trial.result}](trial.md)`],
     ['mutation score', `**${mutants.score} %**: ${mutants.killed} of ${judged} (the target is at least ${scoreMin} %)`],
     ['known-wrong variants caught', caughtText(variants)],
     ['… how reliably', surenessText(variants)],

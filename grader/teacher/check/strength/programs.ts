@@ -13,7 +13,6 @@ import { courseRoot } from '../../../grading/loader/root.ts';
 import type { Alternative, Equivalent, Variant } from '../../../grading/loader/variants.ts';
 import { type Mutant, mutantsOf, normalForm } from '../mutants.ts';
 import { type PortedVariant, portedVariantsOf } from './ported-variants.ts';
-import { loadTrial, type Trial } from './trial.ts';
 import { mutantTypeErrors } from './type-errors.ts';
 
 export interface Programs {
@@ -30,7 +29,6 @@ export interface Programs {
     readonly explanation: Equivalent | null;
   })[];
   readonly equivalents: readonly Equivalent[];
-  readonly trial: Trial | undefined;
 }
 
 export async function loadPrograms(lab: string, signal: AbortSignal, root: string = courseRoot): Promise<Programs> {
@@ -67,7 +65,6 @@ export async function loadPrograms(lab: string, signal: AbortSignal, root: strin
       explanation: explained.get(mutant.id) ?? null,
     })),
     equivalents,
-    trial: loadTrial(lab, root),
   };
 }
 

@@ -49,7 +49,6 @@ export interface Statistics {
   };
   /** The solution and the alternatives: every failing run is a false alarm. */
   readonly passing: readonly (Judged & { readonly tried: number; readonly failed: number })[];
-  readonly trial: Programs['trial'];
   /** What to fix in the course, one sentence per problem. */
   readonly problems: readonly string[];
 }
@@ -96,7 +95,6 @@ export function statisticsOf(programs: Programs, results: Results, seedsAsked: n
     portedVariants,
     mutants: { ...mutants, killed: killed.length },
     passing,
-    trial: programs.trial,
     problems: [
       ...passing.flatMap(correctProgramProblems),
       ...variants.flatMap(variantProblems),

@@ -14,14 +14,11 @@ import { markedPage, measurementOf, staleness } from './staleness.ts';
 import { type Statistics, statisticsOf } from './statistics.ts';
 import { entry, LAB, LINE, numbersJudge, strengthCourse, variantEntries } from './strength.fixture.ts';
 import { summaryPage } from './summary.ts';
-import { trialFile } from './trial.ts';
 import { collateralProblems, failsReliably, judgedVariant, surenessProblems } from './variant-statistics.ts';
 
 const measured = { day: '2027-01-31', commit: 'c0ffee00', verdictsHash: '0123456789ab' };
 const pageOf = (statistics: Statistics) => renderPage(statistics, measured);
 
-const TRIAL =
-  'First blind trial: 9 of 10 wrong programs caught, 2 of 3 correct programs accepted\n\n- One asked about 7.5.\n';
 const never = new AbortController().signal;
 
 /** The sound lab, loaded once: nothing changes it. */
@@ -61,7 +58,6 @@ test('the page of a lab with problems', async () => {
       entry('one-and-a-half breaks safe in safe-law ()', 'a > 1', 'a > 1.5') +
       entry('nine-too breaks safe in safe-law ()', '< 9', '<= 9'),
     'solutions/03-tiny/evidence/equivalents.diff': entry('nine', '< 9', '<= 9', 'Nobody asks about 9.'),
-    'solutions/03-tiny/evidence/trial.md': TRIAL,
   });
   const programs = await loadPrograms(LAB, never, root);
   const { results } = await run(programs);
@@ -295,19 +291,15 @@ test('a page and its row are stale if and only if a verdict has changed', async 
   expect(marked()).toBe(page);
 });
 
-test('the table starts with the first blind trial, and says what was never measured', async () => {
-  const root = strengthCourse({ [trialFile(LAB)]: TRIAL });
+test('a lab that was never measured has no row, and the table needs both of its markers', () => {
+  const root = strengthCourse();
   expect(staleness(LAB, '', root)).toBe(
     `${strengthFile(LAB)} is missing. Run \`npx lockstep strength 03\` to write it.`,
   );
-  expect(tableOf(root)).toMatch(/^\| 03 \| \[9 of 10\]\(.*trial.md\) \| 2 of 3 \| not measured \|/m);
-  expect(tableOf(root)).toContain('| all | **9 of 10** | **2 of 3** |');
+  expect(tableOf(root)).toMatch(/\| --- \|\n<!-- end of strength/);
   expect(tableOf(strengthCourse({ 'solutions/README.md': 'No table.' }))).toBeUndefined();
   const unended = strengthCourse({ 'solutions/README.md': '<!-- strength: npx lockstep strength -->' });
   expect(() => tableOf(unended)).toThrow('is missing the line that ends the table');
-  expect(() => tableOf(strengthCourse({ [trialFile(LAB)]: 'Latest trial: all caught' }))).toThrow(
-    'must have the form "First blind trial: N of N wrong',
-  );
 });
 
 test('the page lists the variants that only scenarios catch, and the cells that each program reaches', async () => {

@@ -1,29 +1,17 @@
-/**
- * The table of all labs, between two markers. It is derived from each lab's page and trial report, and grades nothing.
- */
-import { existsSync } from 'node:fs';
+/** The table of all labs, between two markers. It is derived from each lab's page, and grades nothing. */
 import { join, posix } from 'node:path';
 import { CourseError } from '../../../grading/course/errors.ts';
 import { labFolders } from '../../../grading/loader/labs.ts';
 import { readText } from '../../../grading/loader/read-text.ts';
 import { strengthFile } from './page.ts';
 import { isStale, recordedVerdicts } from './staleness.ts';
-import { loadTrial, type Trial, trialFile } from './trial.ts';
 
 /** Relative to the root of the course. */
 const summaryFile = 'solutions/README.md';
 
 const BEGIN = '<!-- strength: npx lockstep strength -->';
 const END = '<!-- end of strength -->';
-const HEADS = [
-  'lab',
-  'first blind trial: wrong programs caught',
-  'correct programs accepted',
-  'mutants killed',
-  'variants caught',
-  'false alarms',
-  'measured',
-];
+const HEADS = ['lab', 'mutants killed', 'variants caught', 'false alarms', 'measured'];
 
 const link = (text: string, path: string) => `[${text}](${posix.relative(posix.dirname(summaryFile), path)})`;
 
@@ -42,22 +30,12 @@ function measuredCells(page: string, lab: string, root: string): string[] {
   return [`${score} of ${mutants}`, `${variants}`, `${alarms} of ${programs} programs`, `${when}${mark}`];
 }
 
-function rowOf(lab: string, trial: Trial | undefined, root: string): string[] {
-  const blind =
-    trial === undefined
-      ? ['no blind trial', '']
-      : [link(`${trial.caught} of ${trial.wrong}`, trialFile(lab)), `${trial.accepted} of ${trial.correct}`];
+/** None for a lab that was never measured, so creating a lab does not make the table out of date. */
+function rowsOf(lab: string, root: string): string[][] {
   const page = readText(join(root, strengthFile(lab)));
-  if (page.kind !== 'text') return [lab.slice(0, 2), ...blind, 'not measured', '', '', ''];
-  return [link(lab.slice(0, 2), strengthFile(lab)), ...blind, ...measuredCells(page.text, lab, root)];
-}
-
-function totalOf(trials: readonly Trial[]): string[][] {
-  if (trials.length === 0) return [];
-  const sum = (key: 'caught' | 'wrong' | 'accepted' | 'correct') => trials.reduce((total, it) => total + it[key], 0);
-  return [
-    ['all', `**${sum('caught')} of ${sum('wrong')}**`, `**${sum('accepted')} of ${sum('correct')}**`, '', '', '', ''],
-  ];
+  return page.kind === 'text'
+    ? [[link(lab.slice(0, 2), strengthFile(lab)), ...measuredCells(page.text, lab, root)]]
+    : [];
 }
 
 /** Path → the summary page with an up-to-date table. Empty if the course has no such page, or no table on it. */
@@ -68,16 +46,7 @@ export function summaryPage(root: string): Map<string, string> {
   const from = text.indexOf(BEGIN);
   const to = text.indexOf(END);
   if (to < from) throw new CourseError(`${summaryFile} is missing the line that ends the table: ${END}`);
-  // A new lab has no row yet, so creating one does not make the table out of date.
-  const labs = labFolders(root)
-    .map((lab) => ({ lab, trial: loadTrial(lab, root) }))
-    .filter(({ lab, trial }) => trial !== undefined || existsSync(join(root, strengthFile(lab))));
-  const rows = [
-    HEADS,
-    HEADS.map(() => '---'),
-    ...labs.map(({ lab, trial }) => rowOf(lab, trial, root)),
-    ...totalOf(labs.flatMap(({ trial }) => trial ?? [])),
-  ];
+  const rows = [HEADS, HEADS.map(() => '---'), ...labFolders(root).flatMap((lab) => rowsOf(lab, root))];
   const table = rows.map((cells) => `| ${cells.join(' | ')} |\n`).join('');
   return new Map([[summaryFile, `${text.slice(0, from)}${BEGIN}\n${table}${text.slice(to)}`]]);
 }
