@@ -44,15 +44,32 @@ const knowledge = {
   },
 } satisfies Fold<Knowledge, PaxosTypes<'proposer'>>;
 
+interface Quiet extends Knowledge {
+  /** Some proposer has known. A crash does not undo this, because the next boot may find out in another way. */
+  wasKnown: boolean;
+}
+
 /** Used in storms. Statistical tests and scenarios check the rest of the rule. */
-export const nothingAfterChoice = property<Knowledge>({
+export const nothingAfterChoice = property<Quiet>({
   ...messagesPerDecision,
   kind: 'always',
   goal: 'a proposer knows what was chosen',
-  exercised: ({ of }) => Object.values(of).some(({ knows }) => knows !== null),
-  ...knowledge,
+  exercised: ({ wasKnown }) => wasKnown,
+  initial: (context) => ({ ...knowledge.initial(context), wasKnown: false }),
   on: {
-    ...knowledge.on,
+    status(state, fact) {
+      knowledge.on.status(state, fact);
+      return state;
+    },
+    crash(state, fact) {
+      knowledge.on.crash(state, fact);
+      return state;
+    },
+    deliver(state, fact) {
+      knowledge.on.deliver(state, fact);
+      state.wasKnown ||= (state.of[fact.node]?.knows ?? null) !== null;
+      return state;
+    },
     send(state, fact) {
       const { node, ref } = fact;
       const knows = state.of[node]?.knows ?? null;
