@@ -37,3 +37,16 @@ export const refuses = liberty({
   watchedIn: ['accept-without-promise'],
   instead: ({ message }) => (message.type === 'refused' ? [] : undefined),
 });
+
+/**
+ * In phase 1(b) of §2.2, a promise for n reports a proposal below n. An acceptor that does not raise its promise when
+ * it accepts has another occasion to take this liberty, but only if its proposers take `skips-promise`. So that
+ * occasion is not watched. A hidden test runs the program's own acceptors and proposers through it instead.
+ */
+export const reportsHigher = liberty({
+  id: 'reports-higher',
+  does: 'reports a proposal numbered higher than n in a promise for n',
+  convention: ofInteroperable,
+  watchedIn: ['overtaken'],
+  instead: ({ message }) => (message.type === 'promise' && (message.accepted?.n ?? 0) > message.n ? [] : undefined),
+});

@@ -17,7 +17,7 @@ import {
   withReference,
 } from '#course';
 import * as messages from '../messages.ts';
-import { refuses, skipsPromise } from './liberties.ts';
+import { refuses, reportsHigher, skipsPromise } from './liberties.ts';
 
 const scripted = roleOf('Scripted', { isPlayed: true, request: messages.ScriptedRequest });
 
@@ -31,7 +31,7 @@ export const protocol = {
     scripted,
     relay: { ...scripted, export: 'Relay', output: messages.Received },
   },
-  liberties: [skipsPromise, refuses],
+  liberties: [skipsPromise, refuses, reportsHigher],
 } satisfies Protocol;
 
 type RoleName = keyof typeof protocol.roles;

@@ -24,7 +24,7 @@ const {
   says,
   withReplies,
 } = paxos;
-const { ask, crash, expect, heal, hold, never, restart, sends, wait } = script;
+const { ask, crash, end, expect, heal, hold, may, never, restart, sends, wait } = script;
 
 export const publicTests: readonly Test[] = [
   // ── A. Acceptor ───────────────────────────────────────────────────────────────────────────────────────────────────
@@ -57,6 +57,8 @@ export const publicTests: readonly Test[] = [
       ['a2', 'a3'].map((acceptor) => expectAcceptance('s2', 2, 'y', ['s2'], acceptor)),
       ['a2', 'a3'].map((acceptor) => [crash(acceptor), wait(DELTA), restart(acceptor)]),
       ['a1', 'a2', 'a3'].map((acceptor) => says('s1', acceptor, accept(1, 'x'))),
+      wait(reaction),
+      says('s1', 'a3', prepare(1)), // an occasion to take the liberty `reports-higher`
       wait(reaction),
     ],
   }),
@@ -136,6 +138,37 @@ export const publicTests: readonly Test[] = [
       crash('a1'),
       heal(),
       expect(persuades('p1', 'x'), eventually, 'a2 and a3 agree to everything, but p1 never got x accepted.'),
+    ],
+  }),
+
+  /**
+   * a1, a2 and a3 have chosen proposal 2 (x), and s1 keeps proposing x with the number just above p1's. It gets its
+   * promises from a1, a2 and a4, so a3 accepts without having promised, and can still promise p1's number. a5 would
+   * accept another value from p1, and the next proposer could find that one above proposal 2.
+   */
+  paxos.proposerIn('B').scenario({
+    id: 'higher-report',
+    title: 'of five scripted acceptors, one reports a proposal with a higher number than the one that it promises',
+    properties: [unscored(paxos.p2c)],
+    ownRule: paxos.chosenInTheEnd,
+    world: withReplies({ acceptors: 5, proposers: 1, scripted: 1 }, 600, (acceptor, message) => {
+      if (acceptor === 'a2' || message.type === 'accept' || message.n <= 2) return undefined;
+      if (acceptor === 'a1') return agreement(message, { n: 2, value: 'x' });
+      return agreement(message, acceptor === 'a3' ? { n: message.n + 1, value: 'x' } : null);
+    }),
+    script: [
+      hold({ to: 'a1' }),
+      ask('p1', propose('z')),
+      // It may also discard the promise from a3, or give up a number that it sees has been overtaken.
+      may(sends('p1', paxos.anyAcceptor(5), { type: 'accept', value: 'x' }), 150 * DELTA),
+      crash('a3'),
+      heal(),
+      expect(
+        sends('p1', paxos.anyAcceptor(5), { type: 'accept', value: 'x' }),
+        eventually,
+        'a1, a4 and a5 promise every number above 2, and a1 reports proposal 2 (x), but p1 did not go on to propose x.',
+      ),
+      end(),
     ],
   }),
 

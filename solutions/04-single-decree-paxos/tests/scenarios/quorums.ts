@@ -1,13 +1,14 @@
 /**
- * Lab 04, habits that are safe or not depending on the other agents: sharing numbers, and taking half of the acceptors
- * for a quorum. Each violates a convention. Only the student's own agents together can show that it is unsafe.
+ * Lab 04, habits that are safe or not depending on the other agents: sharing numbers, taking half of the acceptors for
+ * a quorum, and ignoring a report with a higher number. Each violates a convention. Only the student's own agents
+ * together can show that it is unsafe.
  */
 
-import { type Test, testsOf, typed, withReference } from '#course';
+import { type Test, testsOf, typed, unscored, withReference } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 
 const { calm, DELTA, eventually, propose, says } = paxos;
-const { ask, assume, crash, cut, heal, hold, never, reboot, sends, sendsMatching, wait } =
+const { ask, assume, crash, cut, heal, hold, may, never, reboot, release, sends, sendsMatching, wait } =
   typed<paxos.PaxosTypes>().script;
 
 /** Twelve proposers. The scripted ones are in the middle, since numbers tend to collide between the first and last. */
@@ -16,6 +17,9 @@ const judged = proposers.filter(paxos.isProposer);
 const allPropose = [judged.map((node) => ask(node, propose(node))), wait(32 * DELTA)];
 
 const { learner: _, ...withoutLearner } = paxos.protocol.roles;
+
+/** Above the first number of any design. */
+const FAR_AHEAD = 10 ** 9;
 
 const twoHalves = (id: string, count: number) => {
   const acceptors = paxos.named('a', count);
@@ -94,6 +98,31 @@ export const quorumScenarios: readonly Test[] = [
       allPropose,
       judged.map((node) => [reboot(node)]),
       allPropose,
+    ],
+  }),
+
+  /**
+   * `higher-report` with the student's own acceptors. The network is fast, so that s1 is done before p3 times out. The
+   * third proposer is unlikely to own number 1, which needs no promises.
+   */
+  testsOf('B', { ...paxos.protocol, roles: withoutLearner }).scenario({
+    id: 'late-prepare',
+    title: 'your acceptor accepts a proposal without a promise, and then receives your proposer’s lower prepare',
+    properties: [unscored(paxos.p2c)],
+    ownRule: unscored(paxos.p2c),
+    world: calm({ acceptors: 5, proposers: 3, scripted: 1 }, 70, { network: { delay: DELTA / 20 } }),
+    script: [
+      hold({ from: 'p3', to: ['a1', 'a2', 'a3'] }),
+      ask('p3', propose('z')),
+      assume(sends('a4', 'p3', { type: 'promise' }), 40 * DELTA, 'p3 was asked to propose z, but got no promise.'),
+      ['a1', 'a2', 'a4'].map((acceptor) => [
+        says('s1', acceptor, paxos.prepare(FAR_AHEAD)),
+        assume(sends(acceptor, 's1', { type: 'promise' }), paxos.reaction, `${acceptor} made no promise to s1.`),
+      ]),
+      says('s1', 'a3', paxos.accept(FAR_AHEAD, 'x')),
+      may(sends('a3', 's1', { type: 'accepted' }), DELTA),
+      release({ to: 'a3' }),
+      wait(paxos.reaction),
     ],
   }),
 ];
