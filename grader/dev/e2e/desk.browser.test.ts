@@ -216,7 +216,7 @@ test('an exam is marked from the keyboard, without names, and returned', async (
   await press('Set to missing');
   expect(await job('Write the feedback')).toContain('Feedback on exam 04 for 3 students');
   expect(read(`exam-04/feedback/${first.file}/feedback.txt`)).toMatch(
-    /7\.5 out of 10.*Run 1: 2 of 3\. Your run exploits/s,
+    /7\.5 out of 10.*Run 1: 2 of 3\..*Comment: Your run exploits/s,
   );
 
   await page.getByRole('link', { name: 'Return results' }).first().click();
