@@ -80,9 +80,11 @@ export function moodleRoster({ shown, head, rows }: Table): Roster | undefined {
     (n) => status + n < gradeColumn && everyCell(status + n, (it) => it === '' || isTime(it)),
   );
   const dues = hasDates ? cellsOf(status + 2).map((it) => moodleTime(it)) : [];
+  const clocks = dues.flatMap((it) => it?.clock ?? []);
   // The assignment's own date is no extension. It need not be the commonest, since a large group may have an override.
-  const earliestDue = Math.min(...dues.flatMap((it) => it?.clock ?? []));
-  const ownDues = dues.map((it) => (it?.clock === earliestDue ? undefined : it));
+  // If most cells are empty, the assignment has none, so even the earliest date is an override.
+  const assignmentDue = 2 * clocks.length < dues.length ? undefined : Math.min(...clocks);
+  const ownDues = dues.map((it) => (it?.clock === assignmentDue ? undefined : it));
   const members = rows.map(({ cells }, nth): Member => {
     const identifier = cells[0] ?? '';
     const name = cells[status > 1 ? 1 : 0] ?? ''; // blind marking hides the names

@@ -77,6 +77,14 @@ test("a student's own due date counts, even if most of the class has it", () => 
   expect(members.map(lineOf)).toEqual(['0 until 2026-11-06 12:00', '1 until 2026-11-06 12:00', '2', '3']);
 });
 
+test("a student's own due date counts if the assignment has none", () => {
+  const head = 'Identifier,Status,Opens,Due,Closes,Grade,Maximum,Changeable,Submitted,Graded';
+  const rows = ['Friday, 6 November 2026, 12:00 PM', '', ''].map(
+    (due, nth) => `Participant ${nth},No submission,,"${due}",,,50.00,Yes,-,-`,
+  );
+  expect(read([head, ...rows].join('\n')).members.map(lineOf)).toEqual(['0 until 2026-11-06 12:00', '1', '2']);
+});
+
 test('a plain roster may have columns for one lab', () => {
   const { members } = read(
     'Name;Email;Group;Group 00;Submitted 00;Submitted 01\nAda;a@x;G;H;2027-03-01 9:05;2027-04-01\n',
