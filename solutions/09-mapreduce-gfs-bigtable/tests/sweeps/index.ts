@@ -1,14 +1,22 @@
 /** Lab 09's sweeps: every combination of a few requests, conditions and options, in small and calm clusters. */
 import type { Test } from '#course';
 import { oldHeartbeats, oldMessages, repairSteps, slowNode, unequalReplicas } from './chunks.ts';
-import { jobSizes, lateShuffle, slowHeartbeats } from './jobs.ts';
-import { movesBack, repeatedRestarts, slowServices, splitConditions, tabletConditions } from './tablet-conditions.ts';
+import { heldCommits, jobSizes, lateShuffle, slowHeartbeats } from './jobs.ts';
+import {
+  movesBack,
+  repeatedRestarts,
+  slowServices,
+  slowSplit,
+  splitConditions,
+  tabletConditions,
+} from './tablet-conditions.ts';
 import { requestSequences, splitSteps } from './tablets.ts';
 
 export const sweeps: readonly Test[] = [
   jobSizes,
   slowHeartbeats,
   lateShuffle,
+  heldCommits,
   slowNode,
   repairSteps,
   oldMessages,
@@ -20,5 +28,6 @@ export const sweeps: readonly Test[] = [
   movesBack,
   splitSteps,
   splitConditions,
+  slowSplit,
   slowServices,
 ];

@@ -124,3 +124,30 @@ export const lateShuffle = lab.partA.sweep({
     return { ...world, plan };
   },
 });
+
+/** Long enough for even a slow design to reach the calls that are held back, in ms. */
+const COMMITTING_AT = 10 * PERIOD;
+
+export const heldCommits = lab.partA.sweep({
+  id: 'held-commits',
+  title: 'the workers’ commits are held back, while the coordinator still hears from them',
+  properties: rules,
+  dimensions: {
+    // With a task for each worker, no output file has to wait for another.
+    'workers and reduce tasks': [1, 2],
+    'held back': [
+      { name: 'all calls to the file system', match: { to: 'gfs' } },
+      { name: 'the renames', match: { to: 'gfs', type: 'rename' } },
+    ],
+    // The crashes come between handlers, so a worker keeps whatever it has stored after its calls.
+    'the workers are down for (ms)': [null, PERIOD / 100, TIMEOUT + PERIOD],
+  },
+  world({ 'workers and reduce tasks': count, 'held back': { match }, 'the workers are down for (ms)': downFor }) {
+    const job = scatterJob(1);
+    const options = lab.jobOptions(job, count, { reduces: count, timeout: TIMEOUT });
+    const healAt = COMMITTING_AT + (downFor ?? 0) + TIMEOUT + PERIOD;
+    const world = jobWorld(job, options, PERIOD / 2, healAt);
+    const restarts = downFor === null ? {} : crashOf(options.workers, downFor)(COMMITTING_AT);
+    return { ...world, plan: disturbed(world.plan, { filters: [filters.holdUntil(match, healAt)] }, restarts) };
+  },
+});

@@ -14,6 +14,7 @@ import {
 } from '#course';
 import * as lab from '#lab/09-mapreduce-gfs-bigtable';
 import type { TabletOptions } from '../../../../labs/09-mapreduce-gfs-bigtable/messages.ts';
+import { ROWS } from '../storms/recoveries.ts';
 import { afterSplit } from './tablets.ts';
 
 const { PERIOD, compact, get, promises, put, remove, split } = lab;
@@ -27,8 +28,11 @@ const HEAD_START = 3 * PERIOD;
 const tabletRules = [...lab.tabletSafety, lab.replayBounded, lab.tabletAvailable];
 const splitRules = [lab.splitLinearizable, lab.splitCompletes];
 
+const linkOf = (what: 'calls' | 'replies', server: NodeId, service: NodeId) =>
+  what === 'calls' ? { from: server, to: service } : { from: service, to: server };
+
 const heldBack = (what: 'calls' | 'replies', server: NodeId, service: NodeId) =>
-  conditions.cut(what === 'calls' ? { from: server, to: service } : { from: service, to: server }, 'late');
+  conditions.cut(linkOf(what, server, service), 'late');
 
 const unheardByChubby = (server: NodeId, from: number, to: number) =>
   heldBack('calls', server, 'chubby').during(from, to);
@@ -91,8 +95,13 @@ interface Demand {
   readonly operations: (nth: number, server: NodeId) => lab.Operation[];
 }
 
-const steadyGets: Demand = { name: 'steady gets', operations: () => [get('z')] };
-const steadyPuts: Demand = { name: 'steady puts', operations: (nth, server) => [put('z', `${server}.${nth}`)] };
+const steadyGetsOf = (row: string): Demand => ({ name: 'steady gets', operations: () => [get(row)] });
+const steadyPutsTo = (row: string): Demand => ({
+  name: 'steady puts',
+  operations: (nth, server) => [put(row, `${server}.${nth}`)],
+});
+const steadyGets = steadyGetsOf('z');
+const steadyPuts = steadyPutsTo('z');
 const once = (name: string, operation: lab.Operation): Demand => ({
   name,
   operations: (nth) => (nth === 0 ? [operation] : []),
@@ -293,6 +302,42 @@ export const splitConditions = lab.partD.sweep({
       first: earlySplit,
       last: afterSplit,
     }),
+});
+
+/**
+ * Each round trip takes a whole lease. So whichever call makes the split visible, t2 has time to load the new tablet
+ * and to write to it before t1 learns of that call's success. A split may take up to six round trips.
+ */
+const crawling = (what: 'calls' | 'replies'): LinkState => ({
+  name: `${what} take a lease`,
+  leases: 6,
+  during: (server, service, from, to) => ({
+    filters: [filters.delay({ ...linkOf(what, server, service), window: [from, to] }, LEASE)],
+  }),
+});
+
+export const slowSplit = lab.partD.sweep({
+  id: 'slow-split',
+  title: 't1 keeps its lock during a very slow split, and is asked for a row that t2 is asked to change',
+  properties: splitRules,
+  dimensions: {
+    'link to the file system': [crawling('calls'), crawling('replies')],
+    // A design may give away either half.
+    row: ROWS,
+  },
+  world({ 'link to the file system': files, row }) {
+    const start = 4.5 * PERIOD;
+    return outageWorld({
+      options: lab.tabletOptions(2),
+      servers: ['t1', 't2'],
+      demands: [steadyGetsOf(row), steadyPutsTo(row)],
+      chubby: healthy,
+      files,
+      start,
+      first: [{ at: start, node: 't1', operation: split }],
+      last: afterSplit,
+    });
+  },
 });
 
 export const slowServices = lab.partD.sweep({
