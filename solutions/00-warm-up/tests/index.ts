@@ -9,16 +9,19 @@ import { retryScenarios } from './scenarios/retries.ts';
 import { ticketScenarios } from './scenarios/tickets.ts';
 import { cost } from './statistical-tests.ts';
 import { burstStorm, crashesInBursts, crashStorm, manyQuestions, partitionStorm } from './storms.ts';
+import { oldAnswer, oldAsk } from './sweeps.ts';
 
 export const hiddenTests: readonly Test[] = [
   manyQuestions,
   ...retryScenarios,
   partitionStorm,
   burstStorm,
+  oldAnswer,
   cost,
   ...classification,
   crashStorm,
   crashesInBursts,
+  oldAsk,
   ...modelChecks,
   ...ticketScenarios,
 ];
