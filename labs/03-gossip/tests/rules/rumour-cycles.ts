@@ -65,6 +65,10 @@ const askerNotTold = violationKind(
   ({ node, key, asker }: KeyAt & { asker: NodeId }) =>
     `${asker} asked ${node} for rumours, but was not told ${showName(key)}, though it was hot.`,
 );
+const askerNotToldAgain = violationKind(
+  ({ node, key, asker }: KeyAt & { asker: NodeId }) =>
+    `${asker} asked ${node} for rumours, but was not told ${showName(key)} again, though it was still hot.`,
+);
 const spreadButUnlisted = violationKind(
   ({ node, key }: KeyAt) =>
     `${node} spread ${showName(key)} in the last cycle and has not lost interest in it, but its status does not ` +
@@ -137,7 +141,7 @@ function pushed({ node, ref }: NextCycle, known: Known, site: SiteState, options
  */
 function pulled({ node, ref }: NextCycle, known: Known, site: SiteState, options: RumourOptions) {
   const { key, lost, heard } = known;
-  const { cycle, began, hot, askers } = site;
+  const { cycle, began, hot } = site;
   const { feedback } = options.lose;
   const [may, must] = limits(options);
   const useful = feedback ? known.useful : known.told.length === 0 ? null : false;
@@ -146,12 +150,14 @@ function pulled({ node, ref }: NextCycle, known: Known, site: SiteState, options
   known.lost ||= known.uselessCycles >= must;
   known.cooling ||= known.uselessCycles >= may;
   if (known.owed && !known.cooling) {
-    const asker = askers.find((it) => !known.told.includes(it));
-    if (asker !== undefined)
+    const [pull] = known.pulls;
+    if (pull !== undefined) {
+      const { asker } = pull;
       return new Violation(
-        { facts: [heard, ref], absent: { ...spreading, to: [asker] }, due: [began, ref] },
-        askerNotTold({ node, key, asker }),
+        { facts: [heard, ref], absent: { ...spreading, to: [asker] }, due: [pull.ref, ref] },
+        (known.told.includes(asker) ? askerNotToldAgain : askerNotTold)({ node, key, asker }),
       );
+    }
     if (options.exchange === 'push-pull' && known.told.length === 0)
       return new Violation(
         { facts: [heard, ref], absent: spreading, due: [began, ref] },
@@ -191,6 +197,11 @@ export const rumourCycles = property<Rounds>({
       [spreadButUnlisted, listedButNotSpread],
       '`hot` in the status must list exactly the rumours that the site still spreads.',
     ),
+    causeOf(
+      askerNotToldAgain,
+      'Answer every message that asks for rumours, even if its sender has already been told them in this cycle. ' +
+        'The earlier message may have been lost.',
+    ),
     causeOf<KeyAt, Run>([notSpread, askerNotTold, spreadButUnlisted, unlistedTooSoon], goesCold),
     causeOf([listedTooLong, spreadTooLong], staysHot),
     // A script has waited for a site to tell a rumour.
@@ -203,7 +214,9 @@ export const rumourCycles = property<Rounds>({
     deliver(state, fact) {
       const site = siteOf(state, fact);
       if (fact.message.type === 'contents') site.exchanged = site.cycle;
-      if (fact.message.type === 'rumours' && fact.message.pull) site.askers.push(fact.from);
+      if (fact.message.type === 'rumours' && fact.message.pull)
+        for (const known of Object.values(site.known))
+          if (known.owed) known.pulls.push({ asker: fact.from, ref: fact.ref });
       return answered(state, fact);
     },
     status(state, fact) {
@@ -242,6 +255,7 @@ export const rumourCycles = property<Rounds>({
           return violation(spreadTooLong({ node, key, count: unnecessary, options: state.options }));
         if (!lose.feedback) known.unnecessary++;
         known.told.push(to);
+        if (known.pulls.length > 0) known.pulls = known.pulls.filter(({ asker }) => asker !== to);
         site.partner = to;
       }
       state.exercised ||= Object.values(site.known).filter(({ told }) => told.length > 0).length > 1;
@@ -259,10 +273,10 @@ export const rumourCycles = property<Rounds>({
         const violation = (push ? pushed : pulled)(fact, known, site, options);
         if (violation !== undefined) return violation;
         if (known.told.length > 0) known.told = [];
+        if (known.pulls.length > 0) known.pulls = [];
         known.owed = !known.cooling;
       }
       site.partner = null;
-      site.askers = [];
       site.cycle++;
       site.began = fact.ref;
       return state;

@@ -24,6 +24,8 @@ export interface Known extends Moment {
   owed: boolean;
   /** The sites that it was sent to in this cycle. */
   told: NodeId[];
+  /** This cycle's requests for rumours whose senders it has not been sent to since. */
+  pulls: { readonly asker: NodeId; readonly ref: Ref }[];
   /** The last answer or, until there is one, the event that stored it. */
   heard: Ref;
   /** Whether any contact in the current cycle was useful, or null if the site knows of no contact. */
@@ -48,8 +50,6 @@ export interface SiteState {
   handling: readonly string[];
   /** The keys that it may have stored without an output, because of a crash. */
   readonly unsure: { [key: string]: true };
-  /** The sites that have asked for rumours in this cycle. */
-  askers: NodeId[];
   /** This cycle's partner. */
   partner: NodeId | null;
   /** The keys that its status lists as hot, or null before its first status. */
@@ -115,7 +115,6 @@ export const rounds = {
           began: 0,
           handling: [],
           unsure: table(),
-          askers: [],
           partner: null,
           hot: null,
           reported: 0,
@@ -172,6 +171,7 @@ export function stored(state: Rounds, fact: Facts<RumourTypes>['output']): Round
     unnecessary: 0,
     owed: false,
     told: [],
+    pulls: [],
     heard: ref,
     useful: null,
     uselessCycles: 0,

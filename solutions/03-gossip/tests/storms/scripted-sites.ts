@@ -166,10 +166,14 @@ const rumours = gossip.scriptedC.storm({
         const entries = exchange === 'pull' ? [] : batch(peer);
         const pull = exchange !== 'push';
         const hot = () => (draw.chance('hot', n, peer) < 0.6 ? batch(peer) : []);
+        const isChosen = draw.chance('chosen', n, peer) < 0.65;
+        // Two requests of a site with a timer can arrive in one cycle. This one still leaves time for three hops.
+        const asksAgain = pull && isChosen && draw.chance('again', n, peer) < 0.15;
         return [
           ...(pull ? [gossip.hasHot(start - 1, peer, hot())] : []),
-          ...(draw.chance('chosen', n, peer) < 0.65
-            ? [gossip.scriptedSend(start + 1, peer, own, { type: 'rumours', entries, pull })]
+          ...(isChosen ? [gossip.scriptedSend(start + 1, peer, own, { type: 'rumours', entries, pull })] : []),
+          ...(asksAgain
+            ? [gossip.scriptedSend(start + period / 10, peer, own, { type: 'rumours', entries: [], pull })]
             : []),
         ];
       });
