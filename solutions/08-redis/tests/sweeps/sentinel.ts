@@ -1,5 +1,5 @@
 /** Part B's sweeps, in which the student's sentinel s1 is among played servers and sentinels. Times are in ms. */
-import type { NodeId } from '#course';
+import { type NodeId, unscored } from '#course';
 import * as redis from '#lab/08-redis';
 import type { Message, SentinelOptions } from '../../../../labs/08-redis/messages.ts';
 import { oneSentinel } from '../storms/index.ts';
@@ -74,11 +74,14 @@ const limits = [
   },
 ] as const;
 
+const losesData: Meanwhile = { name: 'b restarts without its data', news: () => [follows('b', 'a', 0)] };
+
 const ofServers: Meanwhile[] = [
   { name: 'a returns', news: () => [follows('a', null)] },
   { name: 'a answers once', news: () => [says('a', pong('a', null))] },
   { name: 'b falls silent', news: () => [fallsSilent('b')] },
   { name: 'c overtakes b', news: () => [follows('c', 'a', 3)] },
+  losesData,
   { name: 'c becomes a master', news: () => [follows('c', null)] },
 ];
 
@@ -133,6 +136,24 @@ const stalledFailovers = redis.partB.sweep({
       duration: ms,
       meanwhile,
     }),
+});
+
+/** One such case for quick runs, which leave sweeps out. In the storms, a falling offset rarely decides the choice. */
+export const bestReplicaRestarts = redis.partB.scenario({
+  id: 'best-replica-restarts',
+  title: 'the best replica restarts without its data while a sentinel waits for an opinion',
+  properties: redis.judging('B'),
+  ownRule: unscored(redis.rules['best-replica']),
+  world: stalledAnswer({
+    nodes: nodesWith(3, {}),
+    subject: 's1',
+    opening,
+    answer: answering(['s2']),
+    stalls: stages[0],
+    duration: 1.5 * PERIOD,
+    meanwhile: losesData,
+  }),
+  script: [],
 });
 
 /** Some were sent under the earlier configurations. The rest are from s3, which still takes c for the master. */
