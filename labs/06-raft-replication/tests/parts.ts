@@ -218,6 +218,7 @@ export const stormRules = {
   peersC: [...electionRules, ...rulesC, ...ofPeers],
   peersD: withSnapshots(...ofPeers),
   /** For sweeps in which the test plays the peers of s1, and the network never heals. */
+  scriptedA: [...electionRules, ...rulesA],
   scriptedB: [...electionRules, ...rulesB],
   scriptedD: withSnapshots(replies.readConfirmed),
   /** For storms with one stable leader, short round trips and a load that never rests. */

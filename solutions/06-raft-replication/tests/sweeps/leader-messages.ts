@@ -6,7 +6,8 @@
  * - s1 may campaign from term 3 on, and may win term 3, but its entries reach no other server.
  * - p2 leads term 3 or 4, with the votes of p3 and p4. It has one more entry of term 1, and commits that and its own
  *   entries with p1 and p3.
- * - p3 leads the next term. Then p4, which is behind, campaigns in vain, and some terms later p3 leads again.
+ * - p3 leads the next term. Then p4, which is behind, campaigns in vain.
+ * - p1 leads again, now with the log of p2, and some terms later so does p3.
  */
 import {
   crashOf,
@@ -34,11 +35,13 @@ function historyOf(term: number) {
     p2: raft.messagesOf(term, log, IDS),
     p3: raft.messagesOf(term + 1, log, IDS),
     candidate: { type: 'requestVote', term: term + 2, ...raft.endOf(log.slice(0, 5)) } as const,
+    p1Stands: { type: 'requestVote', term: term + 3, ...raft.endOf(log) } as const,
+    p1Again: raft.messagesOf(term + 3, log, IDS),
     last: raft.messagesOf(term + 5, [...log, term + 5, term + 5], IDS),
   };
 }
 type History = ReturnType<typeof historyOf>;
-type Leader = 'p1' | 'p2' | 'p3';
+type Leader = 'p1' | 'p2' | 'p3' | 'p1Again';
 
 // ── Steps ───────────────────────────────────────────────────────────────────────────────────────────────────────────
 
@@ -53,7 +56,8 @@ const sends = (node: NodeId, what: string, messageOf: (history: History) => raft
 
 function entries(sender: Leader, after: number, last: number, commit: number): Step {
   const what = after === last ? `a heartbeat at index ${last}` : `entries ${after + 1} to ${last}`;
-  return sends(sender, `sends ${what} with leaderCommit ${commit}`, (it) => it[sender].append(after, last, commit));
+  const node = sender === 'p1Again' ? 'p1' : sender;
+  return sends(node, `sends ${what} with leaderCommit ${commit}`, (it) => it[sender].append(after, last, commit));
 }
 
 const snapshot = (sender: Leader, last: number): Step =>
@@ -93,6 +97,16 @@ const oldRequests = [
   entries('p1', 8, 8, 3),
   ...[1, 2, 3].map((last) => snapshot('p1', last)),
 ];
+
+/** p1 sends the same ranges in both of its terms. Its two logs agree up to index 3. */
+const rangesFrom = (sender: Leader, commit: number): Step[] => [
+  entries(sender, 3, 3, commit),
+  entries(sender, 3, 4, commit),
+  entries(sender, 2, 6, commit),
+  entries(sender, 6, 6, commit),
+  entries(sender, 6, 7, commit),
+];
+const p1AsksForVote = sends('p1', 'asks for a vote', (it) => it.p1Stands);
 
 /** In the end p3 sends its log and commits it, which reveals what the steps have done to that of s1. */
 const closing = [
@@ -151,6 +165,20 @@ function world(
 }
 
 export const messageSweeps: readonly Test[] = [
+  // What a follower remembers about its leader's requests is only true of one term. In the storms, it has nearly always
+  // accepted another leader's request in between.
+  raft.partA.sweep({
+    id: 'same-leader-sweep',
+    title: 'a follower misses some terms, and then its old leader leads again with a different log',
+    properties: raft.stormRules.scriptedA,
+    dimensions: {
+      before: rangesFrom('p1', 3),
+      election: ['missed', 'heard'],
+      after: [...rangesFrom('p1Again', 3), ...rangesFrom('p1Again', 8)],
+    },
+    world: ({ before, election, after }) => world([before, ...(election === 'heard' ? [p1AsksForVote] : []), after]),
+  }),
+
   raft.partB.sweep({
     id: 'two-request-sweep',
     title:
