@@ -157,7 +157,10 @@ export function unstartedParts(
 ): string[] {
   const isNamed = asked.part !== null || asked.test !== null;
   return parts.flatMap(({ id, properties, bonus }) => {
-    const run = tests.filter(({ part, why }) => part === id && why !== 'quick' && why !== 'skipped');
+    const run = tests
+      .filter(({ part, why }) => part === id && why !== 'quick' && why !== 'skipped')
+      // A sweep has no goals, so a node that does nothing may pass it.
+      .filter(({ kind, verdict }) => !(kind === 'sweep' && verdict === 'passed'));
     const hasTodo = run.some(({ verdict }) => verdict === 'todo');
     const isIdle = run.every(({ verdict }) => (isNamed ? verdict === 'todo' : idleVerdicts.includes(verdict)));
     const isUntouchedBonus = bonus && !isNamed && !edited.includes(id) && !run.some(({ why }) => isCutOff(why));

@@ -20,9 +20,7 @@ const official = { key: 'a key', student: 'a student' };
 
 const shortened = (tests: readonly Test[]): Test[] =>
   tests
-    .filter(
-      ({ kind, id }) => kind !== 'model-check' && kind !== 'sweep' && !/burst|long|never-quiet|partition/.test(id),
-    )
+    .filter(({ kind, id }) => kind !== 'model-check' && !/burst|long|never-quiet|partition/.test(id))
     .map((it) => (it.kind === 'storm' ? { ...it, seeds: 6 } : it));
 
 async function load(program: Program) {
