@@ -8,6 +8,7 @@ import { threeGroups } from '../scenarios/changes.ts';
 import { betweenGroups, groups, HOP, type Timeline } from '../timeline.ts';
 import {
   B,
+  C,
   commit,
   D,
   FAST,
@@ -73,6 +74,37 @@ const replacedKeys = D.tests.sweep({
     const change = between === 'a failover' ? failover : leavesAndReturns(shard);
     const meanwhile = [runs('c2', remove(key)), change, runs('c2', append(key))];
     return D.finish(stalledDuring(runs('c1', append('a/z'), append('b/z')), hop, 'are late', meanwhile));
+  },
+});
+
+const opNamed = { get, append, delete: remove };
+type OpName = keyof typeof opNamed;
+
+/** On both shards, because it is up to the design which of them coordinates, and which hears the decision last. */
+const onBothKeys = (client: NodeId, names: readonly OpName[]): Step =>
+  runs(client, ...['a/z', 'b/z'].flatMap((key) => names.map((name) => opNamed[name](key))));
+
+/**
+ * A transaction that uses a key twice needs the stronger of the two locks, in whichever order its ops come. The other
+ * transaction only reads, because a writer would conflict with the weaker lock too.
+ */
+const repeatedKeys = C.tests.sweep({
+  id: 'each-repeated-key',
+  title: 'one transaction uses each key twice, another reads the same keys, and one hop of the first to start is late',
+  properties: C.properties,
+  dimensions: {
+    'ops on each key': sequencesOf<OpName>(['get', 'append', 'delete'], 2, 2),
+    'the reader': ['starts first', 'starts second'],
+    hop: [1, 2, 3, 4, 5],
+  },
+  world({ 'ops on each key': names, 'the reader': reader, hop }) {
+    const timeline = smallStore(FAST);
+    const sent = [startOfHop(hop, timeline), startOfHop(hop + 1, timeline)] as const;
+    if (reader === 'starts first') perform(timeline, onBothKeys('c1', ['get']), onBothKeys('c2', names));
+    else perform(timeline, onBothKeys('c1', names), onBothKeys('c2', ['get']));
+    // Only to one group, so that the other may carry out the decision first.
+    timeline.hold(...sent, { to: 'g2' });
+    return C.finish(timeline);
   },
 });
 
@@ -206,4 +238,4 @@ const pairsOfMoves = B.tests.sweep({
   },
 });
 
-export const stalls = [stalledHops, replacedKeys, unreachableGroups, unconfirmedMoves, pairsOfMoves];
+export const stalls = [stalledHops, replacedKeys, repeatedKeys, unreachableGroups, unconfirmedMoves, pairsOfMoves];
