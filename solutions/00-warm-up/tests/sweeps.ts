@@ -10,9 +10,12 @@ const GAP = 1000;
 
 /**
  * A correct node may catch up on every tick that it has missed. So each pause is short enough for it to do that in one
- * handler, and all together are short enough for it to use a timer for each. An hour would make such a run endless.
+ * handler, and all together are short enough for it to use a timer for each. An hour would make such a run too slow.
  */
 const PAUSES = 11;
+
+/** Enough for a tick in every ms. The default would take a node that ticks every 3 ms for one that never stops. */
+const EVENTS_MAX = (PAUSES + 1) * MINUTE;
 
 const pauses = (node: NodeId): SweepStep => ({
   name: `${node} keeps pausing for ${PAUSES} minutes`,
@@ -34,7 +37,7 @@ function lateDuplicate(type: 'ask' | 'answer', steps: readonly SweepStep[]) {
     filters: [filters.duplicate({ type, nth: 1 }, end)],
     until: end + GAP,
   });
-  return { plan: disturbed(plan, ...parts) };
+  return { plan: { ...disturbed(plan, ...parts), eventsMax: EVENTS_MAX } };
 }
 
 export const oldAnswer = warmUp.partB.sweep({
