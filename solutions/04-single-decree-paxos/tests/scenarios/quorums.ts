@@ -18,8 +18,8 @@ const allPropose = [judged.map((node) => ask(node, propose(node))), wait(32 * DE
 
 const { learner: _, ...withoutLearner } = paxos.protocol.roles;
 
-/** Above the first number of any design. */
-const FAR_AHEAD = 10 ** 9;
+/** As high as we may go, because a design that puts its round above the lowest 32 bits starts in the billions. */
+const FAR_AHEAD = paxos.promises.numbers.to;
 
 const twoHalves = (id: string, count: number) => {
   const acceptors = paxos.named('a', count);
