@@ -1,5 +1,6 @@
 /** For tests that grade a lab's solution with small edits. */
 import { expect } from 'vitest';
+import { GradeReport, matches } from '../../grading/judge/checked.ts';
 import { gradeLocally } from '../../grading/judge/workers/grade-locally.ts';
 import { type ProgramSource, readProgram } from '../../grading/loader/read-program.ts';
 
@@ -20,6 +21,7 @@ export function gradingOf(lab: string) {
   async function reportOf(request: Omit<Parameters<typeof gradeLocally>[0], 'lab'>) {
     const outcome = await gradeLocally({ lab, ...request });
     if (outcome.kind !== 'graded') throw new Error(outcome.kind);
+    expect(matches(GradeReport, outcome.report), "a lab's page would accept the report").toBe(true);
     return outcome.report;
   }
 

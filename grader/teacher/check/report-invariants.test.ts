@@ -36,6 +36,11 @@ const sound: Counterexample = {
 
 test('a sound run has no problems', () => expect(untruthsIn(sound)).toEqual([]));
 
+test('a run must fit the schema of the page, which allows no extra property', () => {
+  const place = { file: 'a.ts', line: 2, callers: [] };
+  expect(untruthsIn({ ...sound, where: place })).toEqual([expect.stringContaining('would refuse its run, at /where')]);
+});
+
 const about = (subject: Partial<NonNullable<ViolationData['subject']>>, nodes = ['a']): Partial<Counterexample> => ({
   violation: {
     rule: 'a-rule',

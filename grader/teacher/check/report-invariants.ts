@@ -4,12 +4,14 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
+import { Errors } from '@sinclair/typebox/errors';
 import type { Json } from '#contract';
 import { citedEvents } from '../../engine/trace/describe.ts';
 import { effectOf, eventOf, type HandlerEvent, type Send, sentOf } from '../../engine/trace/events.ts';
 import { typeOf } from '../../engine/trace/short.ts';
 import { mentions } from '../../engine/trace/text.ts';
 import type { ExpectedValue } from '../../engine/trace/violation-data.ts';
+import * as checked from '../../grading/judge/checked.ts';
 import type { Counterexample } from '../../grading/judge/report.ts';
 import { idsIn } from '../../views/diagram/ids.ts';
 import { drawnEvents } from '../../views/diagram/key-events.ts';
@@ -26,7 +28,15 @@ export function untruthsIn(run: Counterexample): string[] {
     ...hiddenNames(run),
     ...privateTerms(run),
     ...unsoundData(run),
+    ...malformed(run),
   ];
+}
+
+/** A lab's page shows nothing of a report that does not fit this schema. */
+function malformed(run: Counterexample): string[] {
+  if (checked.matches(checked.Counterexample, run)) return [];
+  const { path, message } = Errors(checked.Counterexample, run).First() ?? {};
+  return [`a lab's page would refuse its run, at ${path}: ${message}`];
 }
 
 const handlersOf = ({ events }: Counterexample): HandlerEvent[] => events.filter((it) => it.kind === 'handler');

@@ -4,6 +4,7 @@ import { gradingOf } from '#dev/edited-solution';
 import { scaledToMachine } from '#dev/machine-speed';
 import { renderText } from '../../../views/reports/text.ts';
 import { readProgram } from '../../loader/read-program.ts';
+import { GradeReport, matches } from '../checked.ts';
 import { gradeLocally } from '../workers/grade-locally.ts';
 import { openJudge } from '../workers/open-judge.ts';
 
@@ -34,6 +35,7 @@ test('a storm ends with its first endless run, and another guest answers in the 
   expect(endless).toMatchObject({ verdict: 'not-established', runs: { tried: 1, failed: 0 } });
   expect(endless?.because).toBe(outcome.report.failures[0]?.counterexample?.because);
   expect(other).toMatchObject({ verdict: 'passed' });
+  expect(matches(GradeReport, outcome.report), "a lab's page would accept the report").toBe(true);
   const section = /^Part B · endless.*?^ {2}Rerun.*?\n/ms.exec(renderText(outcome.report, options))?.[0];
   await expect(section).toMatchFileSnapshot('golden/endless.txt');
   const here = await gradeLocally({ lab: LAB, program: request.program, test: storm, seeds: 60 });

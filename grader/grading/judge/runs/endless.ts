@@ -73,9 +73,11 @@ export function withLoopLines(found: Counterexample): Counterexample {
     const event = found.events.find(({ n }) => n === fact.event);
     return { fact, at: event?.kind === 'handler' ? event.places?.[effectOf(fact.ref) - 1] : undefined };
   });
+  const last = located.findLast(({ at }) => at)?.at;
   return {
     ...found,
-    where: located.findLast(({ at }) => at)?.at ?? null,
+    // Without its callers, which the report's schema does not allow here.
+    where: last ? { file: last.file, line: last.line } : null,
     facts: located.map(({ fact, at }) => (at ? { ...fact, text: `${fact.text} (${at.file}:${at.line})` } : fact)),
   };
 }
