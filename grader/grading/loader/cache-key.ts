@@ -27,12 +27,13 @@ export const cacheKeyOf = (lab: Manifest, root = courseRoot): string =>
 export const JUDGING_GROUPS = ['contract', 'engine', 'grading'];
 
 /**
- * A key for the results that a judge and a guest give when they run these bundles. It changes whenever `cacheKeyOf`
- * must, but a comment changes it too. In return, the grader need not be compiled, which would take a second.
+ * A key for the results that a judge and a guest give when they run the bundles with these hashes. It changes whenever
+ * `cacheKeyOf` must, but a comment changes it too. In return, the grader need not be compiled, which would take a
+ * second.
  */
 export function bundlesKeyOf(bundles: readonly string[], lab: Manifest, root = courseRoot, kit = kitRoot): string {
   const hash = createHash('sha256');
-  for (const code of bundles) hash.update(code).update('\0');
+  for (const bundle of bundles) hash.update(bundle).update('\0');
   // A bundle lacks the files that a test reads at run time.
   hash.update(hashFiles(modulesWithDrawings(suiteEntries(lab.id, root), lab, root)));
   // The program is compiled in the main thread, whose code and packages are in neither bundle.

@@ -24,6 +24,7 @@ import type { TestProgress } from '../lab/judge-tests.ts';
 import { type LabJob, usablePart } from '../lab/lab-job.ts';
 import type { JudgedTest } from '../lab/score.ts';
 import { type Ended, type JudgeWorker, openWorker } from './judge-worker.ts';
+import { type Validation, validationOf } from './validation.ts';
 import type { Answer, ToWorker } from './worker-messages.ts';
 
 /** Stays open between jobs for the same lab. */
@@ -34,6 +35,7 @@ interface WorkerPool {
   readonly cancelled: Int32Array;
   /** The cache key of the code that these workers and their guests run. */
   readonly key: string;
+  readonly validation: Validation;
   /** The number of jobs so far. */
   jobs: number;
 }
@@ -173,7 +175,8 @@ async function judgeTogether(
   program: BuiltProgram,
   request: GradeRequest,
 ): Promise<PoolResult> {
-  const { workers, cancelled } = pool;
+  const { workers, cancelled, validation } = pool;
+  const isValid = validation.hasPassed();
   const number = ++pool.jobs;
   const states = new Uint8Array(new SharedArrayBuffer(workers[0].tests.length));
   const cancel = () => {
@@ -188,10 +191,10 @@ async function judgeTogether(
       workers.map(async (worker, nth) => {
         const sharing = workers.length > 1 ? { worker: nth, states } : undefined;
         const hasGuest = worker.hasGuest();
-        const answer = await worker.ask({ kind: 'grade', number, job, program, sharing, hasGuest }, request, (it) =>
-          progress(worker, it),
-        );
-        if (answer.kind !== 'judged') cancel(); // the other workers' answers are no longer needed
+        const message = { kind: 'grade', number, job, program, sharing, hasGuest, isValid } as const;
+        const answer = await worker.ask(message, request, (it) => progress(worker, it));
+        if (answer.kind === 'judged') validation.pass();
+        else cancel(); // the other workers' answers are no longer needed
         return answer;
       }),
     );
@@ -248,7 +251,7 @@ async function openPool(
   // Wait for both even if one fails, because esbuild prints a stack trace if we exit in the middle of a build.
   await Promise.allSettled(bundles);
   const [guest, judge] = await Promise.all(bundles);
-  const key = bundlesKeyOf([guest.code, judge.code], manifest);
+  const key = bundlesKeyOf([guest.hash, judge.hash], manifest);
   const cancelled = new SharedArrayBuffer(4);
   const patience = silentSecondsMax === undefined ? {} : { silentSecondsMax };
   const open = () => openWorker({ guestFile: guest.file, workerFile: judge.file, patience, cancelled });
@@ -260,7 +263,8 @@ async function openPool(
     throw opening.find((it) => it.status === 'rejected')?.reason;
   }
   tuneEngine();
-  return { lab, workers: [first, ...others], key, cancelled: new Int32Array(cancelled), jobs: 0 };
+  const validation = validationOf(judge, key);
+  return { lab, workers: [first, ...others], key, validation, cancelled: new Int32Array(cancelled), jobs: 0 };
 }
 
 const guestEntry = new URL('../../sandbox/guest/serve.ts', import.meta.url);

@@ -28,7 +28,6 @@ export function serveJudge(suite: Suite, handleTask?: TaskHandler): void {
   if (main === null) throw new Error('the judge runs in a worker thread');
   const say = (message: FromWorker) => main.postMessage(message);
   const data: WorkerData = workerData; // from `openWorker`, which also sends the guests
-  let isValid = false;
   const validateWorld = worldValidator(testsAndChecks(suite));
   const cancelled = new Int32Array(data.cancelled);
   const handedOver = new Int32Array(data.guests);
@@ -73,11 +72,9 @@ export function serveJudge(suite: Suite, handleTask?: TaskHandler): void {
   const answer = (message: Exclude<ToWorker, { kind: 'begin' }>): Answer => {
     try {
       if (message.kind === 'grade') {
-        // Only tests with valid fields leave results in the cache, so a run that has some can save a tenth of a second.
-        // But the cache's keys do not cover all of lab.json.
-        if (isValid || message.job.cached?.size) compareWithManifest(suite, message.job.manifest);
+        // That the tests are valid says nothing about lab.json, which may have changed since.
+        if (message.isValid) compareWithManifest(suite, message.job.manifest);
         else validateSuite(suite, message.job.manifest);
-        isValid = true;
         session = open(message);
         return { kind: 'judged', judged: judgeTests(message.job, suite, session) };
       }

@@ -25,6 +25,8 @@ export type ToWorker =
   /** Take and judge tests until none are left. `number`: counts this pool's jobs. */
   | {
       readonly kind: 'grade';
+      /** Whether this version of the suite has passed `validateSuite` before. */
+      readonly isValid: boolean;
       readonly number: number;
       readonly job: LabJob;
       readonly program: BuiltProgram;

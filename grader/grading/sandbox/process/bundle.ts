@@ -8,24 +8,33 @@ import { fileURLToPath } from 'node:url';
 import { type BundleRequest, cachedBundle } from './bundle-cache.mjs';
 import { makeTempFolder } from './temp-folder.ts';
 
-/** Code → file. */
+/** The hash of the code → file. */
 const files = new Map<string, string>();
 let folder: string | undefined;
 
-/**
- * The file is this process's private copy and never changes, because a guest that starts late must simulate the same
- * worlds as its judge even if the cache has changed since.
- */
-export async function bundleEntry(request: BundleRequest): Promise<{ readonly file: string; readonly code: string }> {
-  const { code } = await cachedBundle(request);
-  let file = files.get(code);
+export interface Bundle {
+  /**
+   * This process's private copy. It never changes, because a guest that starts late must simulate the same worlds as
+   * its judge even if the cache has changed since.
+   */
+  readonly file: string;
+  /** The copy that later commands start from. Undefined if it could not be written. */
+  readonly cachedFile: string | undefined;
+  readonly code: string;
+  /** Of the code. */
+  readonly hash: string;
+}
+
+export async function bundleEntry(request: BundleRequest): Promise<Bundle> {
+  const { code, hash, file: cachedFile } = await cachedBundle(request);
+  let file = files.get(hash);
   if (file === undefined) {
     folder ??= makeTempFolder();
     file = join(folder, `${files.size}-${request.outFile}`);
     writeFileSync(file, code);
-    files.set(code, file);
+    files.set(hash, file);
   }
-  return { file, code };
+  return { file, cachedFile, code, hash };
 }
 
 /** How an entry's source imports this file. Pass a `new URL(…)` literally, so that `loader/imports.ts` sees it. */
