@@ -81,7 +81,7 @@ export const loneLearner = paxos.partC.storm({
     paxos.learnerAsks,
     unscored(paxos.whoKnowsTells),
   ],
-  seeds: 30,
+  seeds: 36,
   features: ['learners', 'distinguished learner', 'many agents'],
   world,
 });

@@ -27,6 +27,9 @@ const { endsWhen } = typed<paxos.PaxosTypes>();
  */
 const CALM = 1200;
 
+/** A duplicate that is this late, in ms, arrives after a lone proposer has finished. */
+const LATE = 40 * DELTA;
+
 /** Every request has a value of its own, so a reused number or a forgotten report shows. */
 const proposeAt = (node: NodeId) => request(`propose at ${node}`, node, (time) => paxos.propose(`v${time}`));
 const leadAt = (node: NodeId) => request(`lead at ${node}`, node, () => paxos.lead);
@@ -214,5 +217,16 @@ export const proposerSweeps = [
     properties: [paxos.staysReady, paxos.nothingAfterChoice],
     dimensions: { requests: requestsOf(query, propose, lead), 'gap between them in ms': gaps },
     world: (it) => requestsWorld({ ...it, meanwhile: conditions.idle }),
+  }),
+
+  paxos.partD.sweep({
+    id: 'late-duplicates',
+    title: 'one proposer gets a value chosen, and then all messages of one type arrive again',
+    properties: [paxos.nothingAfterChoice],
+    dimensions: { type: ['prepare', 'promise', 'accept', 'accepted'], 'first request': [propose, lead] },
+    world({ type, 'first request': first }) {
+      const { parts, end } = inTurn(first === propose ? [propose] : [first, propose], { from: DELTA, gap: 2 * DELTA });
+      return world(end + 2 * LATE, [...parts, { filters: [filters.duplicate({ type }, LATE)] }]);
+    },
   }),
 ];
