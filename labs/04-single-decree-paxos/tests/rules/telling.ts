@@ -49,7 +49,7 @@ interface Quiet extends Knowledge {
   wasKnown: boolean;
 }
 
-/** Used in storms. Statistical tests and scenarios check the rest of the rule. */
+/** Used in storms and sweeps. Statistical tests and scenarios check the rest of the rule. */
 export const nothingAfterChoice = property<Quiet>({
   ...messagesPerDecision,
   kind: 'always',
