@@ -61,3 +61,13 @@ test('a slip in lab.json is named even if the results are cached', async () => {
   writeFileSync(path, JSON.stringify({ ...JSON.parse(readFileSync(path, 'utf8')), longScenarios: ['slipp'] }));
   expect(await lockstepIn(root, command)).toContain('longScenarios names "slipp"');
 });
+
+test('a slip in a suite that was valid before is named by every command, not only the first', async () => {
+  const root = await courseWith('ring([1, 2])', 'ring([1, 2])');
+  const command = 'grade 20 --solution --test slip';
+  expect(await lockstepIn(root, command)).not.toContain('mistake in the course');
+  const path = join(root, 'labs/20-ring-election/tests/public.suite.ts');
+  writeFileSync(path, readFileSync(path, 'utf8').replace('ownRule: everybodyLearns,', ''));
+  expect(await lockstepIn(root, command)).toContain('ownRule is missing');
+  expect(await lockstepIn(root, command)).toContain('ownRule is missing');
+});

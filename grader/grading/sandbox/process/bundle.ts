@@ -18,7 +18,7 @@ export interface Bundle {
    * its judge even if the cache has changed since.
    */
   readonly file: string;
-  /** The copy that later commands start from. Undefined if it could not be written. */
+  /** The copy that later commands start from. Undefined if the bundle was not cached. */
   readonly cachedFile: string | undefined;
   readonly code: string;
   /** Of the code. */
