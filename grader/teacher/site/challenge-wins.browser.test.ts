@@ -1,93 +1,9 @@
-/** Every challenge of the course, won on a laptop and on a phone. */
-import { rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
-import type { Page } from 'playwright-core';
-import { afterAll, expect, test } from 'vitest';
-import { accessibilityViolations } from '#dev/axe';
-import { launchChromium } from '#dev/chromium';
-import { makeTempFolder } from '../../grading/sandbox/process/temp-folder.ts';
-import { challengeFile } from '../../web/playground/challenge/page.ts';
-import { play, settled, shortestWin } from '../../web/playground/challenge/play.fixture.ts';
-import { labelProblems } from '../../web/stage/labels.fixture.ts';
+/** A challenge for each kind of markup. `challenge-wins.slow.test.ts` wins all of them. */
+import { expect, test } from 'vitest';
+import { problemsWhileWinning, SAMPLE } from './challenge-wins.fixture.ts';
 import { challengeOrigins } from './every-challenge.fixture.ts';
 
-const folder = makeTempFolder();
-const browser = await launchChromium();
-const screens = await Promise.all(
-  [
-    { width: 1366, height: 768 },
-    { width: 390, height: 844 },
-  ].map((viewport) => browser.newPage({ viewport, offline: true, reducedMotion: 'reduce' })),
-);
-afterAll(async () => {
-  await browser.close();
-  rmSync(folder, { recursive: true, force: true });
-});
-
-/** Two nodes and the tutorial; a tear; five nodes and logs. The others have nothing that these lack. */
-const CHECKED_BY_AXE = ['report-twice', 'block', 'split-while-growing'];
-
-/** `form` includes the scale. A node's `size` includes its buttons and its outputs. */
-function geometryOf(page: Page) {
-  return page.locator('.stage-view').evaluate((view) => ({
-    scrolls: view.scrollHeight > view.clientHeight + 1,
-    form: [...view.querySelectorAll<HTMLElement>('.stage-drawing')]
-      .map((it) => `${it.className} ${it.style.scale}`)
-      .join(),
-    nodes: [...view.querySelectorAll<HTMLElement>('.stage-node')].map((node) => ({
-      id: node.dataset.node,
-      place: `${node.style.left} ${node.style.top}`,
-      size: [node, ...node.querySelectorAll<HTMLElement>(':scope > *')].reduce((sum, it) => sum + it.offsetHeight, 0),
-    })),
-  }));
-}
-
-type Geometry = Awaited<ReturnType<typeof geometryOf>>;
-
-/** A node may move only to make room: for itself on a laptop, and on a phone for one above it. */
-function jumps(before: Geometry, after: Geometry, isPhone: boolean): string[] {
-  if (after.form !== before.form) return [`The form changes to ${after.form}`];
-  const isResized = after.nodes.map(({ size }, i) => size !== before.nodes[i]?.size);
-  const mayMove = (i: number) => (isPhone ? isResized.slice(0, i).includes(true) : isResized[i]);
-  const moved = after.nodes.filter(({ place }, i) => place !== before.nodes[i]?.place && !mayMove(i));
-  return moved.map(({ id }) => `${id} jumps`);
-}
-
-test.for(challengeOrigins)('the challenges of $name stay legible and still until they are won', async ({ load }) => {
-  const { playground, menu, workerCode, graphs } = await load();
-  const problems: string[] = [];
-  for (const text of menu.challenges) {
-    const { id } = text;
-    const graph = graphs[id] ?? '';
-    const file = join(folder, `${id}.html`);
-    writeFileSync(file, await challengeFile({ id, text, workerCode, graph, site: 'test' }));
-    const moves = shortestWin(playground, id, graph);
-    for (const page of screens) {
-      const isPhone = page !== screens[0];
-      let before: Geometry | undefined;
-      const look = async (made: number) => {
-        const found = await labelProblems(page, '.challenge-screen');
-        if (await page.evaluate(() => document.documentElement.scrollHeight > innerHeight))
-          found.push('The page scrolls');
-        const geometry = await geometryOf(page);
-        found.push(...jumps(before ?? geometry, geometry, isPhone));
-        before = geometry;
-        if (geometry.scrolls && !isPhone) found.push('The stage scrolls');
-        if (CHECKED_BY_AXE.includes(id) && made >= moves.length - 1)
-          found.push(...(await accessibilityViolations(page)));
-        problems.push(...found.map((it) => `${id}, ${page.viewportSize()?.width} px, move ${made}: ${it}`));
-      };
-      await page.goto(pathToFileURL(file).href);
-      await settled(page);
-      await look(0);
-      for (const [nth, move] of moves.entries()) {
-        await play(page, move);
-        await page.mouse.move(0, 0); // an envelope under the pointer shows its fields
-        await look(nth + 1);
-      }
-      expect(await page.locator('.stage-banner h2').innerText()).toBe(text.headline);
-    }
-  }
-  expect(problems).toEqual([]);
+test.for(SAMPLE)('$id stays legible and still until it is won', async ({ origin, id }) => {
+  const { load } = challengeOrigins.find(({ name }) => name === origin)!;
+  expect(await problemsWhileWinning(await load(), id)).toEqual([]);
 });

@@ -1,4 +1,4 @@
-/** The screen of a challenge in Chromium. `teacher/site/challenge-wins.browser.test.ts` wins every challenge on it. */
+/** The screen of a challenge in Chromium. `teacher/site/challenge-wins.slow.test.ts` wins every challenge on it. */
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
