@@ -10,9 +10,12 @@ async function launch(which: { executablePath?: string; channel?: string }): Pro
 
 const at = (executablePath: string | undefined) => (executablePath ? launch({ executablePath }) : undefined);
 
-/** Starts a browser that is already on this machine. */
+/**
+ * Starts a browser that is already on this machine. It prefers the headless shell, as Playwright does: the full browser
+ * also renders its own interface for every context, which can cost as much as the test's page.
+ */
 export const launchExisting = async (): Promise<Browser | undefined> =>
-  (await at(process.env.CHROMIUM || onPath('chromium', 'chromium-browser'))) ??
+  (await at(process.env.CHROMIUM || onPath('chromium-headless-shell', 'chromium', 'chromium-browser'))) ??
   (await launch({ channel: 'chrome' })) ??
   (await launch({ channel: 'msedge' })) ??
   (await launch({})); // Playwright's own

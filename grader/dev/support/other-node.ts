@@ -13,8 +13,12 @@ export type Major = keyof typeof otherVersions;
 
 export const majors = Object.keys(otherVersions).map(Number) as Major[];
 
-/** Of the oldest and the recommended version, the one that is not running. */
-export const secondMajor: Major = process.versions.node.startsWith('24.') ? 20 : 24;
+export const runningMajor = Number.parseInt(process.versions.node, 10);
+
+/** Of the oldest and the recommended version, one that differs from `major`. */
+export const secondMajorOf = (major: number): Major => (major === 24 ? 20 : 24);
+
+export const secondMajor = secondMajorOf(runningMajor);
 
 const cache = fileURLToPath(new URL('../../../node_modules/.cache/lockstep-node', import.meta.url));
 const thisSystem = `node-${process.platform === 'win32' ? 'win' : process.platform}-${process.arch}`;

@@ -1,19 +1,20 @@
 /**
  * The entry point of `npm run test:all` and `npm run test:slow`. It provides what the tests need before it runs any of
  * them. Each takes the names of some of its stages, as in `npm run test:slow -- 05`; the default is all of them.
- * `test:all` passes `--sample SEED` on to `lockstep check`.
+ * `test:all` has a shorter form for `.ci/run`: with `--short SEED`, `lockstep check` takes that sample, and the system
+ * tests run on the faster Node too.
  */
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { delimiter, dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { labFolders } from '../../grading/loader/labs.ts';
 import { kitRoot } from '../../grading/loader/root.ts';
 import { courseText } from '../../teacher/check/generated.ts';
 import { strengthFile } from '../../teacher/check/strength/page.ts';
 import { quoted, shortLab } from '../../views/reports/commands.ts';
-import { executableOf, majors, secondMajor } from '../support/other-node.ts';
+import { executableOf, type Major, majors, runningMajor, secondMajorOf } from '../support/other-node.ts';
 import { projectFiles } from '../support/project-files.ts';
 import {
   browser,
@@ -33,18 +34,29 @@ interface Stage {
   readonly name: string;
   readonly needs: readonly Prerequisite[];
   readonly commands: readonly string[];
+  /** The version of Node for the commands. Default: the one that is running. */
+  readonly major?: Major | undefined;
 }
 
-const all = (sample: string | undefined): readonly Stage[] => [
-  { name: 'kit', needs: [], commands: ['npm test'] },
-  { name: 'lint', needs: [], commands: ['npm run check'] },
-  courseStage(sample),
-  {
-    name: 'system',
-    needs: [browser, fonts, redis, python, node(secondMajor)],
-    commands: ['npx vitest run --mode system'],
-  },
-];
+/** It simulates the larger labs in two thirds of the time that Node 20 needs. */
+const FASTER_NODE = 24;
+
+function all(seed: string | undefined): readonly Stage[] {
+  const faster = runningMajor === FASTER_NODE ? undefined : FASTER_NODE;
+  const sample = seed === undefined ? '' : ` --sample ${quoted(seed)}`;
+  const systemMajor = seed === undefined ? undefined : faster;
+  return [
+    { name: 'kit', needs: [], commands: ['npm test'] },
+    { name: 'lint', needs: [], commands: ['npm run check'] },
+    { name: 'course', needs: [], commands: [`npx lockstep check${sample}`], major: faster },
+    {
+      name: 'system',
+      needs: [browser, fonts, redis, python, node(secondMajorOf(systemMajor ?? runningMajor))],
+      commands: ['npx vitest run --mode system'],
+      major: systemMajor,
+    },
+  ];
+}
 
 const slow: readonly Stage[] = [
   {
@@ -65,14 +77,6 @@ const slow: readonly Stage[] = [
   { name: 'mutation', needs: [], commands: ['npm run test:mutation'] },
   ...labFolders().map(labStage),
 ];
-
-/** `check` runs on Node 24, which simulates the larger labs in two thirds of the time that Node 20 needs. */
-function courseStage(sample: string | undefined): Stage {
-  const check = sample === undefined ? 'check' : `check --sample ${quoted(sample)}`;
-  if (process.versions.node.startsWith('24.'))
-    return { name: 'course', needs: [], commands: [`npx lockstep ${check}`] };
-  return { name: 'course', needs: [node(24)], commands: [`"${executableOf(24)}" grader/cli/bin.mjs ${check}`] };
-}
 
 /** It repeats the measurement on the lab's strength page, with the same number of seeds. */
 function labStage(lab: string): Stage {
@@ -96,9 +100,11 @@ function passedTestsFile(): string {
 }
 
 /** Returns whether it succeeded. */
-function run(command: string): boolean {
-  console.log(`\n$ ${command}`);
-  const { status, signal } = spawnSync(command, { cwd: kitRoot, shell: true, stdio: 'inherit' });
+function run(command: string, major?: Major): boolean {
+  console.log(`\n$ ${command}${major === undefined ? '' : `  # on Node ${major}`}`);
+  const env = { ...process.env };
+  if (major !== undefined) env.PATH = dirname(executableOf(major)) + delimiter + process.env.PATH;
+  const { status, signal } = spawnSync(command, { cwd: kitRoot, env, shell: true, stdio: 'inherit' });
   if (status !== 0) console.log(`The command ended with ${signal ?? `exit code ${status}`}.`);
   return status === 0;
 }
@@ -109,7 +115,7 @@ async function runStages(stages: readonly Stage[], names: readonly string[]): Pr
   const unknown = names.find((name) => !known.includes(name));
   if (unknown !== undefined) return `There is no stage "${unknown}". The stages are: ${known.join(', ')}.`;
   const chosen = stages.filter(({ name }) => names.length === 0 || names.includes(name));
-  const needed = chosen.flatMap(({ needs }) => needs);
+  const needed = chosen.flatMap(({ needs, major }) => (major === undefined ? needs : [...needs, node(major)]));
   const missing = await provide(needed, run);
   if (missing.length > 0)
     return [
@@ -118,14 +124,15 @@ async function runStages(stages: readonly Stage[], names: readonly string[]): Pr
       'Install them and try again. `npm test` needs none of them.',
     ].join('\n\n');
   const failed: string[] = [];
-  for (const command of chosen.flatMap(({ commands }) => commands)) if (!run(command)) failed.push(command);
+  for (const { commands, major } of chosen)
+    for (const command of commands) if (!run(command, major)) failed.push(command);
   return failed.length === 0 ? undefined : `These commands failed:\n  ${failed.join('\n  ')}`;
 }
 
-const { positionals, values } = parseArgs({ allowPositionals: true, options: { sample: { type: 'string' } } });
+const { positionals, values } = parseArgs({ allowPositionals: true, options: { short: { type: 'string' } } });
 const [tier, ...names] = positionals;
 if (tier === 'slow') process.env.LOCKSTEP_PASSED = passedTestsFile();
-const problem = await runStages(tier === 'slow' ? slow : all(values.sample), names);
+const problem = await runStages(tier === 'slow' ? slow : all(values.short), names);
 if (problem !== undefined) {
   console.error(`\n${problem}`);
   process.exitCode = 1;

@@ -33,7 +33,10 @@ export const browser: Prerequisite = {
     await launched?.close();
     return launched !== undefined;
   },
-  ...fromDebian('chromium', 'Elsewhere: npx playwright-core install chromium (or set CHROMIUM)'),
+  ...fromDebian(
+    'chromium chromium-headless-shell',
+    'Elsewhere: npx playwright-core install chromium (or set CHROMIUM)',
+  ),
 };
 
 /** The tests measure whether text fits. A Linux machine that already has a browser may still lack Arial's metrics. */
