@@ -9,7 +9,7 @@ import type { Domain } from '../course/domain.ts';
 import { CourseError } from '../course/errors.ts';
 import type { Features } from '../course/features.ts';
 import type { StepCheck, Suite, Test } from '../course/suite.ts';
-import { validateSuite } from '../course/validation/validate-suite.ts';
+import { compareWithManifest, validateSuite } from '../course/validation/validate-suite.ts';
 import { type Exports, importFromCourse } from './course-modules.ts';
 import { loadManifest } from './load-manifest.ts';
 import { courseRoot } from './root.ts';
@@ -90,6 +90,12 @@ function refuseOldLayout(lab: string, root: string): void {
   if (moves.length > 0) throw new CourseError(`In labs/${lab}/tests, move ${listOf(moves)}.\n${PORTING_ADVICE}`);
 }
 
+/**
+ * The public tests of each suite that is known to be valid. Validation takes tenths of a second, and some commands load
+ * a suite for every program or figure. The list identifies the whole suite, because its modules are imported together.
+ */
+const validated = new WeakSet<readonly Test[]>();
+
 /** Throws a CourseError. */
 export async function loadSuite(lab: string, root: string = courseRoot): Promise<Suite> {
   const manifest = loadManifest(lab, root);
@@ -122,7 +128,10 @@ export async function loadSuite(lab: string, root: string = courseRoot): Promise
     picture: picture as DrawPicture | undefined, // both are checked above
     stage: stage as StageDescription | undefined,
   };
-  validateSuite(suite, manifest, { drawsWorlds: true });
+  // Unlike the modules, the manifest is read every time, so it may have changed.
+  if (validated.has(suite.public)) compareWithManifest(suite, manifest);
+  else validateSuite(suite, manifest, { drawsWorlds: true });
+  validated.add(suite.public);
   return suite;
 }
 

@@ -1,4 +1,4 @@
-import { mkdirSync, symlinkSync } from 'node:fs';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { courseOf, type Files, manifest, propertyTest, tiny } from '#dev/tiny-course';
@@ -369,6 +369,20 @@ describe('suites and variants', () => {
     expect(await refusal(() => loadSuite(LAB, root))).toBe(
       [head, ...problems.map((problem) => `  ${problem}`)].join('\n'),
     );
+  });
+
+  test('an invalid suite is refused every time', async () => {
+    const invalid = propertyTest('safe-law', 'A', 'safe').replace('check() {}', '');
+    const root = courseOf(tiny({ 'labs/03-tiny/tests/public.suite.ts': `export const publicTests = [${invalid}];` }));
+    await expect(loadSuite(LAB, root)).rejects.toThrow('check is missing');
+    await expect(loadSuite(LAB, root)).rejects.toThrow('check is missing');
+  });
+
+  test('a suite that was valid is compared with the manifest as it is now', async () => {
+    const root = courseOf(tiny());
+    await loadSuite(LAB, root);
+    writeFileSync(join(root, 'labs/03-tiny/lab.json'), JSON.stringify({ ...manifest, handIn: ['one.ts'] }));
+    await expect(loadSuite(LAB, root)).rejects.toThrow('uses two.ts, which is not in handIn');
   });
 
   test('tests may use files that the lab gives', async () => {
