@@ -29,13 +29,12 @@ export interface VariantFailure {
 export async function failureOfVariant(
   lab: string,
   { id, of, caughtBy, breaks }: Variant,
-  cache: BuildCache = new Map(),
 ): Promise<VariantFailure | undefined> {
   const test = allTests(await loadSuite(lab)).find((it) => it.id === caughtBy);
   if (test === undefined || test.kind === 'property-test' || test.kind === 'statistical-test') return undefined;
   const request = { lab, program: readProgram(lab, { kind: 'variant', id }), tests: [caughtBy], show: { id: breaks } };
   const findCounterexample = async (quick: boolean) => {
-    const outcome = await gradeLocally({ ...request, quick }, { cache });
+    const outcome = await gradeLocally({ ...request, quick });
     return outcome.kind === 'graded' ? outcome.report.failures.find((it) => it.counterexample)?.counterexample : null;
   };
   const counterexample = (await findCounterexample(true)) ?? (await findCounterexample(false));
@@ -49,8 +48,8 @@ export async function failureOfVariant(
   return {
     counterexample,
     async isSufficient(drawn) {
-      const wrong = await backendsOf(lab, { kind: 'variant', id }, test, cache);
-      const correct = await backendsOf(lab, of ? { kind: 'alternative', id: of } : { kind: 'solution' }, test, cache);
+      const wrong = await backendsOf(lab, { kind: 'variant', id }, test);
+      const correct = await backendsOf(lab, of ? { kind: 'alternative', id: of } : { kind: 'solution' }, test);
       const numbers = events.filter((event) => drawn.has(event.n) || isFree(event)).map(({ n }) => n);
       // Nothing is left out, so this is the run itself, with its script or its path.
       if (numbers.length === events.length) {
@@ -63,8 +62,10 @@ export async function failureOfVariant(
   };
 }
 
+const cache: BuildCache = new Map();
+
 /** Returns a function that makes a backend for one run of the program. */
-export async function backendsOf(lab: string, source: ProgramSource, test: WorldTest, cache: BuildCache) {
+export async function backendsOf(lab: string, source: ProgramSource, test: WorldTest) {
   const { label, files, given } = readProgram(lab, source);
   const built = await buildProgram({ files, given, entries: entriesIn(await loadSuite(lab)), cache });
   if (built.kind === 'rejected') throw new Error(`The ${label} of ${lab} does not compile.`);

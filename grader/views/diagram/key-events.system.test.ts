@@ -19,9 +19,8 @@ const handlersOf = (events: Iterable<TraceEvent>): string[] =>
     .map((event) => JSON.stringify(event, (key, value) => (key === 'fate' || key === 'copies' ? undefined : value)));
 
 test.each(labFolders())('a replay of all the events of a storm of %s repeats every handler', async (lab) => {
-  const cache = new Map();
   for (const storm of allTests(await loadSuite(lab)).filter((it) => it.kind === 'storm')) {
-    const newBackend = await backendsOf(lab, { kind: 'solution' }, storm, cache);
+    const newBackend = await backendsOf(lab, { kind: 'solution' }, storm);
     const run = { seed: 1, choices: [] };
     const { events, replay } = recordFailure(storm, { run, property: null }, newBackend(), boundsOf(loadManifest(lab)));
     const { done } = replay([...events.keys()], newBackend());

@@ -30,10 +30,9 @@ import {
 import { losses } from '../../../labs/08-redis/tests/scenarios/losses.ts';
 
 const lab = '08-redis';
-const cache = new Map();
 
 async function grade(asked: Asked, source: ProgramSource = { kind: 'solution' }) {
-  const outcome = await gradeLocally({ lab, program: readProgram(lab, source), ...asked }, { cache });
+  const outcome = await gradeLocally({ lab, program: readProgram(lab, source), ...asked });
   if (outcome.kind !== 'graded') throw new Error(JSON.stringify(outcome));
   return outcome.report;
 }

@@ -20,8 +20,10 @@ import { reportOf } from '../lab/lab-report.ts';
 import { officialSeed } from '../lab/official.ts';
 import { localRunner } from './guest-runner.ts';
 
+/** Successive programs are mostly edits of one solution, so most of their files are the same. */
+const cache: BuildCache = new Map();
+
 interface LocalOptions {
-  readonly cache?: BuildCache;
   readonly load?: typeof loadUnsandboxed;
 }
 
@@ -36,7 +38,7 @@ export async function gradeLocally(request: LocalRequest, options?: LocalOptions
 /** Builds and loads the program, but judges no test yet. */
 export async function prepareLocally(
   { lab, program: given, ...asked }: LocalRequest,
-  { load = loadUnsandboxed, ...build }: LocalOptions = {},
+  { load = loadUnsandboxed }: LocalOptions = {},
 ) {
   const manifest = loadManifest(lab);
   const suite = await loadSuite(lab);
@@ -46,7 +48,7 @@ export async function prepareLocally(
     given: given.given,
     entries: entriesIn(suite),
     measuresCoverage: true,
-    ...build,
+    cache,
   });
   const { program, ...rejected } = usablePart(built);
   const job: LabJob = {
