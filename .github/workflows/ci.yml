@@ -8,8 +8,8 @@ on:
 permissions:
   contents: read
 
-# The first two jobs run what `.ci/run` does, in parallel, but with all variants and alternatives. Each limit is at least
-# twice what a slow machine with two cores needs.
+# The first two jobs run what `.ci/run` does, in parallel, but with all variants and alternatives, and with the system
+# tests on Node 20.19. Each limit is at least twice what a slow machine with two cores needs.
 jobs:
   # The README's two commands.
   kit:

@@ -16,6 +16,7 @@ const notRun = {
   'npm run test:slow': 'It would run itself. The weekly workflow starts each of its stages.',
   'npm run test:mutation -- lateness points/score': 'It would repeat a long part of the stage that runs all areas.',
   'npx vitest run --mode slow prediction': 'It runs a file of the slow tier.',
+  'npx vitest run --mode slow challenge-wins': 'It runs a file of the slow tier.',
   'npm run bench -- nemesis': 'It runs dozens of real clusters, for a minute each. We run one for lab 06.',
   'npm run bench -- cost-short': 'It runs `npm test` in two fresh clones, and needs an idle machine.',
   'npm run bench -- nemesis-wrong': 'It runs a real cluster for each of hundreds of variants, for a minute each.',

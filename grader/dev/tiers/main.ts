@@ -1,8 +1,8 @@
 /**
  * The entry point of `npm run test:all` and `npm run test:slow`. It provides what the tests need before it runs any of
  * them. Each takes the names of some of its stages, as in `npm run test:slow -- 05`; the default is all of them.
- * `test:all` has a shorter form for `.ci/run`: with `--short SEED`, `lockstep check` takes that sample, and the system
- * tests run on the faster Node too.
+ * `test:all` has a shorter form for `.ci/run`: with `--short SEED`, `lockstep check` gets `--sample SEED`, and the
+ * system tests also run on Node 24.
  */
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -38,7 +38,7 @@ interface Stage {
   readonly major?: Major | undefined;
 }
 
-/** It simulates the larger labs in two thirds of the time that Node 20 needs. */
+/** Node 24 simulates the larger labs in two thirds of the time that Node 20 needs. */
 const FASTER_NODE = 24;
 
 function all(seed: string | undefined): readonly Stage[] {
@@ -99,9 +99,12 @@ function passedTestsFile(): string {
   return join(folder, `passed-${hash.digest('hex').slice(0, 16)}.txt`);
 }
 
+const shown = (command: string, major?: Major): string =>
+  major === undefined ? command : `${command}  # on Node ${major}`;
+
 /** Returns whether it succeeded. */
 function run(command: string, major?: Major): boolean {
-  console.log(`\n$ ${command}${major === undefined ? '' : `  # on Node ${major}`}`);
+  console.log(`\n$ ${shown(command, major)}`);
   const env = { ...process.env };
   if (major !== undefined) env.PATH = dirname(executableOf(major)) + delimiter + process.env.PATH;
   const { status, signal } = spawnSync(command, { cwd: kitRoot, env, shell: true, stdio: 'inherit' });
@@ -125,7 +128,7 @@ async function runStages(stages: readonly Stage[], names: readonly string[]): Pr
     ].join('\n\n');
   const failed: string[] = [];
   for (const { commands, major } of chosen)
-    for (const command of commands) if (!run(command, major)) failed.push(command);
+    for (const command of commands) if (!run(command, major)) failed.push(shown(command, major));
   return failed.length === 0 ? undefined : `These commands failed:\n  ${failed.join('\n  ')}`;
 }
 

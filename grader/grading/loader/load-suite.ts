@@ -92,7 +92,7 @@ function refuseOldLayout(lab: string, root: string): void {
 
 /**
  * The public tests of each suite that is known to be valid. Validation takes tenths of a second, and some commands load
- * a suite for every program or figure. The list identifies the whole suite, because its modules are imported together.
+ * a suite for every program or figure. A suite's modules are imported together, so its `publicTests` identify it.
  */
 const validated = new WeakSet<readonly Test[]>();
 
