@@ -9,7 +9,7 @@ permissions:
   contents: read
 
 # The first two jobs run what `.ci/run` does, in parallel, but with all variants and alternatives, and with the system
-# tests on Node 20.19. Each limit is at least twice what a slow machine with two cores needs.
+# tests on Node 20.19.
 jobs:
   # The README's two commands.
   kit:
