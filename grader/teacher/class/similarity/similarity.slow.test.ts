@@ -1,8 +1,20 @@
 import { describe, expect, test } from 'vitest';
 import { listLabs } from '../../../grading/loader/labs.ts';
+import { loadManifest } from '../../../grading/loader/load-manifest.ts';
 import { loadVariants } from '../../../grading/loader/load-variants.ts';
+import type { Alternative } from '../../../grading/loader/variants.ts';
 import { handInFilesOf, publicPrograms } from './course-code.ts';
 import { bundled, compare, design, minified, solutionOf } from './similarity.fixture.ts';
+
+/** Whether this file of the alternative owes nothing to a solution, in its own lab or in the one that it continues. */
+function isIndependent({ files, edits, continues }: Alternative, name: string): boolean {
+  if (!files.includes(name)) return false;
+  if (continues === undefined) return !edits.some(({ file }) => file === name);
+  const earlier = continues.alternative;
+  if (earlier === undefined) return false;
+  const isNew = !loadManifest(continues.lab).handIn.includes(name);
+  return isNew || isIndependent(earlier, name);
+}
 
 describe.each(listLabs())('$id', (lab) => {
   const { alternatives, variants } = loadVariants(lab.id);
@@ -19,13 +31,10 @@ describe.each(listLabs())('$id', (lab) => {
   }, 600_000);
 
   test('independent designs are not listed', async () => {
-    // Edited files, and those that an alternative takes from the solution, are not independent.
-    const designs = alternatives.map(({ id, files, edits }) => {
-      // This one is built on the solution to lab 06, as lab 07's own solution is.
-      if (id === 'queue-and-hand-over') return [`${id}.`, []];
-      const isOwn = (name: string) => !edits.some(({ file }) => file === name);
-      return [`${id}.`, design(lab, id).filter(([name]) => files.includes(name) && isOwn(name))];
-    });
+    const designs = alternatives.map((it) => [
+      `${it.id}.`,
+      design(lab, it.id).filter(([name]) => isIndependent(it, name)),
+    ]);
     const { pairs } = await compare(lab, { solution: solutionOf(lab), ...Object.fromEntries(designs) });
     expect(pairs.map(({ author, source, file, share }) => [author.name, source.name, file, share])).toEqual([]);
   });
