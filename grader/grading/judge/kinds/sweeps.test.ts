@@ -1,6 +1,8 @@
 /** How a sweep is graded. */
 import { expect, test, vi } from 'vitest';
+import { gradingOf } from '#dev/edited-solution';
 import { rerunCommand, runWords, titleWords } from '../../../views/reports/counterexample.ts';
+import { renderText } from '../../../views/reports/text.ts';
 import { readProgram } from '../../loader/read-program.ts';
 import type { Asked } from '../api.ts';
 import { officialKeyOf } from '../lab/official.ts';
@@ -39,6 +41,18 @@ test('a failure is shrunk, names its case, and says how to run it again', async 
   expect(rerunCommand(report, failed, {} as never)).toContain(`--test outages --seed ${counterexample.seed}`);
   const again = await grade(WRONG, { test: 'outages', seed: counterexample.seed! });
   expect(again.failure?.counterexample?.events).toEqual(counterexample.events);
+});
+
+test('alone, it is shown with its failure even if it finds no rule violated', async () => {
+  const { programOf, reportOf } = gradingOf(lab);
+  const waiting = 'if (!this.waiting.delete(id)) return;';
+  const screenOf = async (code: string, verbose: boolean) => {
+    const program = programOf({ kind: 'solution' }, { 'client.ts': [[waiting, `${code}\n${waiting}`]] });
+    const report = await reportOf({ program, test: 'outages' });
+    return renderText(report, { width: 100, color: false, unicode: true, verbose });
+  };
+  expect(await screenOf("if (id !== '') throw new Error('a slip');", false)).toMatch(/^Part B .*a slip.*Rerun/ms);
+  expect(await screenOf('', true)).toMatch(/passed +outages/);
 });
 
 test('every student gets the same cases, whatever the course key', async () => {

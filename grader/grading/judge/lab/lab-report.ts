@@ -1,6 +1,7 @@
 /** Builds the report of a lab from the results of its tests. */
 
 import { boundsOf } from '../../course/make-world.ts';
+import type { Manifest } from '../../course/manifest.ts';
 import { withOnlyGuarantees } from '../../course/rules-of.ts';
 import { allTests, filesOf, type Suite, type Test, testsAndChecks } from '../../course/suite.ts';
 import type { EngineNote } from '../api.ts';
@@ -68,8 +69,13 @@ export function reportOf(job: LabJob, suite: Suite, judged: readonly JudgedTest[
   const counted = testsAndChecks(suite).flatMap(({ id }) => byId.get(id) ?? []);
   // With --test, only the points that depend on that test count.
   const scored = scoreParts(manifest, job.test === undefined ? all : wanted, counted);
-  const check = wanted.find(({ step }) => step !== undefined);
-  const parts = check === undefined ? scored.filter(({ id }) => wantsPart(job, id)) : withoutPoints(job, check.part);
+  const named = wanted.find(({ id }) => id === job.test);
+  const withPoints = named?.step === undefined ? scored.filter(({ id }) => wantsPart(job, id)) : [];
+  // A test and its failures are shown under its part, even if no points depend on it.
+  const partWithoutPoints = withPoints.some(({ id }) => id === named?.part) ? undefined : named?.part;
+  const parts = manifest.parts.flatMap((part) =>
+    part.id === partWithoutPoints ? withoutPoints(part) : withPoints.filter(({ id }) => id === part.id),
+  );
   const tests = counted.map(({ result }) => result);
   const asked = { part: job.part ?? null, test: job.test ?? null };
   const shrinking = {
@@ -91,7 +97,7 @@ export function reportOf(job: LabJob, suite: Suite, judged: readonly JudgedTest[
   });
   const idle = unstartedParts({ parts, tests, asked }, editedParts(all, job.edited));
   const unstarted = parts
-    .filter((part) => part.id !== check?.part && isUnstarted(part, steps, idle, job))
+    .filter((part) => part.id !== partWithoutPoints && isUnstarted(part, steps, idle, job))
     .map(({ id }) => id);
   const unfinished = [
     ...(lesson?.waiting ?? []),
@@ -159,21 +165,18 @@ function kindOfSeeds(job: LabJob): GradeReport['seeds']['kind'] {
   return isQuick(job) ? 'quick' : 'local';
 }
 
-/** The part of a step's check, which earns nothing. */
-const withoutPoints = ({ manifest }: LabJob, part: string): PartResult[] =>
-  manifest.parts
-    .filter(({ id }) => id === part)
-    .map(({ id, title, bonus = false }) => ({
-      id,
-      title,
-      bonus,
-      buildsOn: [],
-      points: 0,
-      of: 0,
-      properties: [],
-      charges: [],
-      cap: null,
-    }));
+/** The part of a step's check, or of a sweep that finds no rule violated, when it is the only test. */
+const withoutPoints = ({ id, title, bonus = false }: Manifest['parts'][number]): PartResult => ({
+  id,
+  title,
+  bonus,
+  buildsOn: [],
+  points: 0,
+  of: 0,
+  properties: [],
+  charges: [],
+  cap: null,
+});
 
 /** A file that only unassigned parts need may be missing or unfinished. */
 function problemsOf({ problems, unusable, parts }: LabJob, tests: readonly Test[]): GradeReport['problems'] {
