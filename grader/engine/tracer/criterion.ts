@@ -1,6 +1,6 @@
 /** The input of `slice.ts`. */
 import type { NodeId } from '#contract';
-import type { Ref } from '../trace/events.ts';
+import { eventOf, type Ref } from '../trace/events.ts';
 import type { EffectKind, Path } from '../trace/violation-data.ts';
 
 /** What a failure is about. It is JSON data. Each `distance` is where the search starts from that item. */
@@ -23,3 +23,9 @@ export interface SliceCriterion {
     readonly distance: number;
   };
 }
+
+/** The events at which the search starts. */
+export const startingEvents = ({ effects, statuses, handlers }: SliceCriterion): number[] => [
+  ...[...handlers, ...statuses].map(({ event }) => event),
+  ...effects.map(({ ref }) => eventOf(ref)),
+];

@@ -3,9 +3,8 @@ import type { Json } from '#contract';
 import { canonical } from '../../../engine/model-checker/nodes/canonical.ts';
 import { isFault } from '../../../engine/trace/awaited.ts';
 import { type RunDetails, withDetails } from '../../../engine/trace/details.ts';
-import { eventOf } from '../../../engine/trace/events.ts';
 import { hashesOf } from '../../../engine/trace/same-run.ts';
-import type { SliceCriterion } from '../../../engine/tracer/criterion.ts';
+import { type SliceCriterion, startingEvents } from '../../../engine/tracer/criterion.ts';
 import type { WorldTest } from '../../course/make-world.ts';
 import type { TraceRequest } from '../../sandbox/guest/trace.ts';
 import type { Counterexample } from '../report.ts';
@@ -24,12 +23,7 @@ export function importantIn({ needed, wait, events }: Counterexample, criterion:
   const waiting = since === null ? [] : Array.from({ length: AFTER_WAIT_BEGAN }, (_, i) => since + i);
   const restarts = events.filter((it) => it.kind === 'handler' && isFault(it)).map(({ n }) => n);
   const others = needed ?? [...restarts, ...waiting];
-  const { effects, statuses, handlers } = criterion;
-  return [
-    ...others,
-    ...[...handlers, ...statuses].map(({ event }) => event),
-    ...effects.map(({ ref }) => eventOf(ref)),
-  ];
+  return [...others, ...startingEvents(criterion)];
 }
 
 export function withTracedDetails<T extends Pick<Counterexample, 'events' | 'transcript'>>(

@@ -58,3 +58,10 @@ test('nodes that answer with many messages are stopped before those fill the mem
   const { tests } = await reportOf({ program, test: 'lossy-storm', show: 'none' });
   expect(tests[0]?.because).toContain('more than 200000 messages and timers pending');
 });
+
+test('the lines that flood are shown, even if the handlers before them use up the budget of the trace', async () => {
+  const { programOf, reportOf } = gradingOf('08-redis');
+  const program = programOf({ kind: 'solution' }, { 'migrating-node.ts': [['if (!this.isDue) return;', '']] });
+  const report = await reportOf({ program, test: 'two-moves', seed: 17 });
+  expect(renderText(report, options)).toMatch(/Look at .*migrating-node\.ts:\d+.*sends restore to a1/s);
+});
