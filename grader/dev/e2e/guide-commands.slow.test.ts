@@ -394,9 +394,12 @@ describe('a teacher', () => {
     await run('npx lockstep grade 20 --variant passes-all', VIOLATION);
     await startAndStop('npx lockstep play 20', ADDRESS);
     await run('npx lockstep strength 20', /^0 .*mutants/);
-    await run('npx lockstep strength 05 --cells', /^0 .*cells: \d+ in all/);
     await run('npx lockstep check 00');
     await run('npx lockstep check --update');
+  });
+
+  test('counts cells', async () => {
+    await run('npx lockstep strength 05 --cells', /^0 .*cells: \d+ in all/);
   });
 
   test('installs', async () => {
@@ -412,7 +415,6 @@ describe('a teacher', () => {
     await run(`npx --package ./lockstep-${version}.tgz lockstep init .`);
     await run('npm install');
     await run('npx lockstep list', /^0 .*Warm-up/);
-    symlinkSync(clone, at('../lockstep'));
     await run('npm install ../lockstep');
     await run('npx lockstep list', /^0 .*Warm-up/);
   });
