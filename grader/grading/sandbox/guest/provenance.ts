@@ -8,7 +8,7 @@ import type { NodeState } from '../../../engine/simulator/node-state.ts';
 import type { Details } from '../../../engine/trace/details.ts';
 import { eventOf, type HandlerEvent, type RanFunction, type Ref, refOf, sentOf } from '../../../engine/trace/events.ts';
 import type { Place } from '../../../engine/trace/provenance.ts';
-import { type SliceCriterion, startingEvents } from '../../../engine/tracer/criterion.ts';
+import type { SliceCriterion } from '../../../engine/tracer/criterion.ts';
 import { DependenceGraph } from '../../../engine/tracer/dependence-graph.ts';
 import { describeFailure, describeLine } from '../../../engine/tracer/describe-evaluation.ts';
 import { type Evaluation, evaluationsIn, isSameLine, placeOf } from '../../../engine/tracer/evaluation.ts';
@@ -20,6 +20,8 @@ interface Scope {
   readonly handler: () => HandlerEvent | undefined;
   /** Whether an event is recorded even in a long run. */
   readonly isImportant: (event: number) => boolean;
+  /** Whether the slice may start at an event. */
+  readonly startsSlice: (event: number) => boolean;
   readonly criterion: SliceCriterion | undefined;
   readonly isUntimed: boolean;
 }
@@ -27,14 +29,14 @@ interface Scope {
 /**
  * The `DependenceGraph.work` after which no more events of each kind are recorded. An evaluation takes about 300 bytes.
  * The events at which the slice starts tend to come last, and there is no slice without them, so they have a reserve.
+ * It is more than the handler before them can use up.
  */
-const WORK_MAX = { usual: 40_000, important: 150_000, starting: 170_000 };
+const WORK_MAX = { usual: 40_000, important: 150_000, starting: 210_000 };
 
 export class Provenance {
   private readonly built: BuiltProgram;
   private readonly scope: Scope;
   private readonly graph: DependenceGraph;
-  private readonly startingEvents: ReadonlySet<number>;
   /** The handlers that were recorded, each with the number of effects that the program asked for. */
   private readonly recorded = new Map<HandlerEvent, number>();
   /** For the handlers of nodes that are not the student's, by event: the last send of the student's that led there. */
@@ -48,7 +50,6 @@ export class Provenance {
     this.built = built;
     this.scope = scope;
     this.graph = new DependenceGraph(built.probed?.sites ?? []);
-    this.startingEvents = new Set(scope.criterion && startingEvents(scope.criterion));
   }
 
   /** The same program, which reports its sites and its effects here. */
@@ -135,7 +136,7 @@ export class Provenance {
 
   private hasRoomFor(event: number): boolean {
     const { work } = this.graph;
-    if (this.startingEvents.has(event)) return work < WORK_MAX.starting;
+    if (this.scope.startsSlice(event)) return work < WORK_MAX.starting;
     return work < (this.scope.isImportant(event) ? WORK_MAX.important : WORK_MAX.usual);
   }
 

@@ -49,3 +49,19 @@ test('a handler that exceeds the budget still has the lines that ran, and the sa
   expect(last?.places).toBeUndefined();
   expect(last?.changes?.filter(({ at }) => at !== undefined)).toEqual([]);
 });
+
+test('an exception has its slice, even if the handlers before it use up the budget', async () => {
+  const { programOf, reportOf } = gradingOf('00-warm-up');
+  const slip = `if (this.work >= 12 * 5000) throw new Error('a slip');
+    for (let i = 0; i < 5000; i++) this.work++;
+    return this.ask(id);`;
+  const edits: [string, string][] = [
+    ['ClientOptions> {', '$&\nwork = 0;'],
+    ['if (!this.waiting.delete(id)) return;', slip],
+  ];
+  const program = programOf({ kind: 'solution' }, { 'client.ts': edits });
+  const { failures } = await reportOf({ program, test: 'lost-answer' });
+  const last = failures[0]?.counterexample?.events.findLast((it) => it.kind === 'handler');
+  expect(last?.nodeError?.text).toContain('a slip');
+  expect(last?.slice?.map(({ role }) => role)).toContain('failure');
+});

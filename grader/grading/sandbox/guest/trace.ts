@@ -9,7 +9,7 @@ import type { World } from '../../../engine/simulator/world.ts';
 import { type Details, GAP, type RunDetails } from '../../../engine/trace/details.ts';
 import type { HandlerEvent, TraceEvent } from '../../../engine/trace/events.ts';
 import { firstDifference, type RunHashes } from '../../../engine/trace/same-run.ts';
-import type { SliceCriterion } from '../../../engine/tracer/criterion.ts';
+import { type SliceCriterion, startingEvents } from '../../../engine/tracer/criterion.ts';
 import { Tracer, type Tracing } from '../../../engine/tracer/tracer.ts';
 import type { BuiltProgram } from '../../compiler/program.ts';
 import { backendOf, makeWorld, type Run, type WorldTest } from '../../course/make-world.ts';
@@ -71,9 +71,12 @@ export function traceRun(
   const keepsLines = (n: number) => n >= first && (n > last - EVENTS_WITH_LINES || important.includes(n));
   const executions = new Executions(built, { event: () => world.event, last, isKept: keepsLines });
   const handlers: HandlerEvent[] = [];
+  // The criterion does not name a handler that throws, which is the last.
+  const starting = new Set(criterion && [...startingEvents(criterion), last]);
   const provenance = new Provenance(built, {
     handler: () => (world.event > last ? undefined : handlers.at(-1)),
     isImportant: (n) => n > last - LAST_EVENTS_RECORDED || important.includes(n),
+    startsSlice: (n) => starting.has(n),
     criterion,
     isUntimed: test.kind === 'model-check',
   });
