@@ -213,8 +213,8 @@ async function showReport(
 
 function junitOf(report: GradeReport): string {
   const commands = new Map(report.failures.map((it) => [it.id, failureCommand(report, it)]));
-  const { lab, parts } = report;
-  return renderJunit(lab.id, [{ name: lab.id, parts, unattempted: unattemptedParts(report), commands }]);
+  const { lab, parts, tests } = report;
+  return renderJunit(lab.id, [{ name: lab.id, parts, tests, unattempted: unattemptedParts(report), commands }]);
 }
 
 /** Returns the lines that announce a finished part, and the error if the logbook cannot be written. */

@@ -5,12 +5,15 @@
 import type { GradeReport, PartResult, Verdict } from '../../grading/judge/report.ts';
 import { escaped } from '../picture/svg-text.ts';
 import { capSentences } from './deductions.ts';
+import { hasRules } from './overview.ts';
 import { sanitised, verdictWords } from './style.ts';
 
 export interface JunitSuite {
   readonly name: string;
   /** A string explains why the program was not graded. */
   readonly parts: GradeReport['parts'] | string;
+  /** A part without rules gets a case for each of its tests instead. */
+  readonly tests?: GradeReport['tests'];
   /** The ids of the bonus parts that were not attempted. Their rules are skipped. */
   readonly unattempted?: readonly string[] | undefined;
   /** Shown with the suite, unless they are empty. */
@@ -63,11 +66,20 @@ const skippedCasesOf = (part: PartResult): Case[] =>
     because: 'This part is optional.',
   }));
 
-function suiteOf({ name, parts, unattempted = [], properties = {}, commands }: JunitSuite): string {
+const testCasesOf = (part: PartResult, tests: GradeReport['tests']): Case[] =>
+  tests
+    .filter((test) => test.part === part.id)
+    .map(({ id, verdict, because }) => ({ name: `${part.id} ${id}`, verdict, because }));
+
+function suiteOf({ name, parts, tests = [], unattempted = [], properties = {}, commands }: JunitSuite): string {
+  const casesOfPart = (part: PartResult): Case[] => {
+    if (unattempted.includes(part.id)) return skippedCasesOf(part);
+    return hasRules(part) ? casesOf(part, commands) : testCasesOf(part, tests);
+  };
   const cases: Case[] =
     typeof parts === 'string'
       ? [{ name: 'submission', verdict: 'rejected' as const, because: parts }]
-      : parts.flatMap((part) => (unattempted.includes(part.id) ? skippedCasesOf(part) : casesOf(part, commands)));
+      : parts.flatMap(casesOfPart);
   const lines = cases.map(({ name: rule, verdict, because }) => {
     const element = elements[verdict];
     const head = `    <testcase classname="${xml(name)}" name="${xml(rule)}"`;

@@ -26,13 +26,14 @@ export function standingIn(report: GradeReport, test: TestResult): Standing {
     : standing;
 }
 
-/** False for the part of a step's check that was asked for by name. */
+/** False if no points depend on the one test that was asked for: a step's check, or a sweep without a violation. */
 export const hasRules = ({ properties, charges }: PartResult): boolean => properties.length + charges.length > 0;
 
 export function standingOfPart(report: GradeReport, part: PartResult): Standing {
   const tests = testsOfPart(report, part);
   const worst = worstStanding(tests.map((test) => standingIn(report, test)));
   if (isWaiting(report, part.id) && worst !== 'rejected') return nextStepOf(report, part.id) ? 'todo' : 'not-yet';
+  if (!hasRules(part)) return worst;
   // A test of this part may fail because of a rule whose points are in another.
   if (part.points === part.of && worst !== 'not-yet')
     return tests.some(({ why }) => why === 'skipped') ? 'not-yet' : 'passed';

@@ -2,6 +2,8 @@
 import { expect, test, vi } from 'vitest';
 import { gradingOf } from '#dev/edited-solution';
 import { rerunCommand, runWords, titleWords } from '../../../views/reports/counterexample.ts';
+import { renderJunit } from '../../../views/reports/junit.ts';
+import { standingOfPart } from '../../../views/reports/overview.ts';
 import { renderText } from '../../../views/reports/text.ts';
 import { readProgram } from '../../loader/read-program.ts';
 import type { Asked } from '../api.ts';
@@ -46,13 +48,25 @@ test('a failure is shrunk, names its case, and says how to run it again', async 
 test('alone, it is shown with its failure even if it finds no rule violated', async () => {
   const { programOf, reportOf } = gradingOf(lab);
   const waiting = 'if (!this.waiting.delete(id)) return;';
-  const screenOf = async (code: string, verbose: boolean) => {
+  async function shownWith(code: string, verbose: boolean) {
     const program = programOf({ kind: 'solution' }, { 'client.ts': [[waiting, `${code}\n${waiting}`]] });
     const report = await reportOf({ program, test: 'outages' });
-    return renderText(report, { width: 100, color: false, unicode: true, verbose });
-  };
-  expect(await screenOf("if (id !== '') throw new Error('a slip');", false)).toMatch(/^Part B .*a slip.*Rerun/ms);
-  expect(await screenOf('', true)).toMatch(/passed +outages/);
+    return {
+      text: renderText(report, { width: 100, color: false, unicode: true, verbose }),
+      junit: renderJunit(lab, [{ name: lab, parts: report.parts, tests: report.tests }]),
+      standings: report.parts.map((part) => standingOfPart(report, part)),
+    };
+  }
+  expect(await shownWith("if (id !== '') throw new Error('a slip');", false)).toEqual({
+    text: expect.stringMatching(/^Part B .*a slip.*Rerun/ms),
+    junit: expect.stringContaining('tests="1" failures="0" errors="1"'),
+    standings: ['threw'],
+  });
+  expect(await shownWith('', true)).toEqual({
+    text: expect.stringMatching(/passed +outages/),
+    junit: expect.stringContaining('tests="1" failures="0" errors="0"'),
+    standings: ['passed'],
+  });
 });
 
 test('every student gets the same cases, whatever the course key', async () => {
