@@ -263,11 +263,11 @@ export const appendTests: readonly Test[] = [
   partA.scenario({
     id: 'figure-8-slowly',
     title:
-      'old entries stay on a majority for three timeouts; then a later leader replaces them with one from its own term',
+      'old entries stay on a majority for three timeouts; then a later leader replaces them with some from its own term',
     ownRule: raft.followerCommit,
     world: raft.reliable(
       servers(
-        [[1, 2, 2], [1]].map((log) => ({ term: 3, log, maxEntries: 1 })),
+        [[1, 2, 2, 2], [1]].map((log) => ({ term: 3, log, maxEntries: 1 })),
         1,
       ),
     ),
@@ -279,8 +279,10 @@ export const appendTests: readonly Test[] = [
       release({ where: whereMessage(({ prevLogIndex = 0 }) => prevLogIndex > 1) }),
       heal(),
       hold({ from: 's1', where: whereMessage(({ entries }) => entries?.some(({ term }) => term > 3) ?? false) }),
+      // s2 may have kept the entry of a request that it refused. s1 must not commit that, or p1 could not have won.
+      hold({ from: 's2', where: whereMessage(({ matchIndex = 0 }) => matchIndex > 4) }),
       wait(600),
-      scriptedLeader('p1', 20, [1, 3, 20]).sendsEntries(1, 3, 1),
+      scriptedLeader('p1', 20, [1, 3, 20, 20]).sendsEntries(1, 4, 1),
     ],
   }),
 
