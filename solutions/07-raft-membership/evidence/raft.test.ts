@@ -84,9 +84,12 @@ test('mixed clusters work with the seeds of an official run', async () => {
   expect(report.tests.map(({ verdict }) => verdict)).toEqual(tests.map(() => 'passed'));
 });
 
-test('the operator does not keep a run going when changes have no effect', async () => {
+test.for([
+  ['leaving-storm', 2],
+  ['any-voters', 1],
+] as const)('the operator of %s does not keep a run going when changes have no effect', async ([test, seed]) => {
   const program = programOf({ kind: 'solution' }, { 'configuration.ts': [['[...learners, server]', '[]']] });
-  const [result] = (await reportOf({ program, test: 'leaving-storm', seed: 2, show: 'none' })).tests;
+  const [result] = (await reportOf({ program, test, seed, show: 'none' })).tests;
   expect(result?.verdict).toBe('violated');
   expect(result?.intensity.events).toBeLessThan(10_000);
 });

@@ -52,7 +52,15 @@ interface Progress {
   /** The changes that are still to be made, in order. Null until the network heals. */
   wishes: readonly Order[] | null;
   id: number;
+  /** The changes that have finished since healing. */
+  steps: number;
 }
+
+/**
+ * How many finished changes the operator follows with an immediate request. A lone voter commits without delay, so if
+ * its changes had no effect, the clock would never move.
+ */
+const STEPS_MAX = 20;
 
 /** Whether asking for it would change this configuration. */
 function isStillWanted(order: Order, configuration: raft.Configuration): boolean {
@@ -97,6 +105,7 @@ function insisting(servers: NodeId[], first: raft.Configuration, { orders, healA
         leader: 's1',
         wishes: null,
         id: raft.INSISTS,
+        steps: 0,
       },
       wake: [{ after: healAt + raft.DELAY, key: 'insist' }],
     }),
@@ -115,7 +124,7 @@ function insisting(servers: NodeId[], first: raft.Configuration, { orders, healA
       state.configuration = raft.knownPart(value.command, servers);
       state.index = value.index;
       if (state.wishes === null || value.command.next !== null) return { state };
-      return { state, requests: wishFor(state, [node]) };
+      return { state, requests: wishFor(state, ++state.steps > STEPS_MAX ? [] : [node]) };
     },
   });
 }
