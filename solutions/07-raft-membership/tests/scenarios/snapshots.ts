@@ -4,7 +4,7 @@ import * as raft from '#lab/07-raft-membership';
 import { grownAndSplit } from './rivals.ts';
 
 const { change, configuration, leaderOf, machines, put } = raft;
-const { crash, crashInside, expect, reboot, restart, wait } = script;
+const { ask, crash, crashInside, delivered, expect, may, reboot, restart, wait } = script;
 const { scenario } = raft.partE;
 
 const all = { checkQuorum: true, compactAfter: 1 };
@@ -13,9 +13,12 @@ const FOUR = 'p1 p2 p3 p4';
 const promoted = [1, change(1, FIVE), 1, 1, 1];
 const removingP4 = leaderOf('p1', 1, [...promoted, change(1, 's1 p1 p2 p3')]);
 
+/** Enough for every write of an installation. */
+const EFFECTS = 6;
+
 /**
- * The nth round: p1 leaves s1 a configuration, which the snapshot of p2 replaces. s1 crashes after n effects of
- * installing it.
+ * The nth round: p1 leaves s1 a configuration, which the snapshot of p2 replaces. s1 crashes after some effects of
+ * installing it: first in the handler that receives it, and then in the next one, where some designs do their writing.
  */
 function crashesWhileInstalling(nth: number): Script {
   const before = Array.from({ length: 5 * (nth - 1) }, (_, i) => 2 * Math.floor(i / 5) + 2);
@@ -23,13 +26,15 @@ function crashesWhileInstalling(nth: number): Script {
   const term = 2 * nth;
   const base = before.length;
   const log = [...before, term, term, term, term, term];
-  const snapshot = raft.says('p2', raft.messagesOf(term, log, FIVE.split(' ')).snapshot(base + 2));
+  const message = raft.messagesOf(term, log, FIVE.split(' ')).snapshot(base + 2);
+  const snapshot = raft.says('p2', message);
+  const arrives = [ask('p2', { to: 's1', message }), may(delivered({ type: 'installSnapshot' }), raft.MOMENT)];
   return [
     leaderOf('p1', old, [...before, old, old, change(old, 's1 p1 p2 p3')])(base, base + 3, base),
     raft.says('p2', raft.heartbeat(term)),
-    crashInside('s1', nth),
-    snapshot,
-    restart('s1'),
+    nth <= EFFECTS
+      ? [crashInside('s1', nth), snapshot, restart('s1')]
+      : [arrives, crashInside('s1', nth - EFFECTS), wait(1), reboot('s1')],
     wait(1),
     snapshot,
     leaderOf('p2', term, log)(base + 2, base + 5, base + 2),
@@ -101,7 +106,7 @@ export const snapshotTests: readonly Test[] = [
       'then its log grows again',
     ownRule: unscored(raft.snapshotInForce),
     world: raft.reliable(machines(FIVE, configuration(FIVE), { all: { ...all, compactAfter: 30 } })),
-    script: [1, 2, 3, 4, 5, 6].map(crashesWhileInstalling),
+    script: times(2 * EFFECTS, (i) => crashesWhileInstalling(i + 1)),
   }),
 
   scenario({
