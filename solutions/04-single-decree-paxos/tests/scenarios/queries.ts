@@ -18,6 +18,9 @@ const accepts = (acceptor: string, which: string): Instruction =>
     `${acceptor} never accepted p1's ${which} proposal.`,
   );
 
+/** A learner may ask as soon as it boots, which is before a script can hold anything back. */
+const sentAtBootIsLost = filters.drop({ from: 'l1', window: [0, 1] });
+
 const crowd = paxos.named('l', 12);
 
 /** Each learner asks every 12 Δ, so a query arrives every Δ. None of them may postpone the next attempt. */
@@ -82,7 +85,9 @@ export const askedScenarios: readonly Test[] = [
     title: 'a proposer that knows nothing and has no value is asked what was chosen',
     properties: [],
     ownRule: paxos.learnedInTheEnd,
-    world: calm({ proposers: 1, scripted: 1, learners: 1 }, 500),
+    world: calm({ proposers: 1, scripted: 1, learners: 1 }, 500, {
+      network: { delay: DELTA / 2, filters: [sentAtBootIsLost] },
+    }),
     script: [
       hold({ to: 'l1', type: 'accepted' }),
       hold({ from: 'l1' }), // or an early query could make p1 pre-empt s1
