@@ -1,4 +1,5 @@
 /** Which rows an export has, after a series of runs and downloads. */
+import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Grade } from '../gradebook/grade.ts';
 import { gradeWith } from '../gradebook/work.fixture.ts';
@@ -137,4 +138,46 @@ test("Moodle's comment has the bonus that counts if it differs from the tests'",
   const run = exporter('moodle', 100, { points: 80, of: 100, bonus: 10, bonusOf: 20 });
   const { rows } = run({ a: gradeWith(72, { bonus: 9 }), b: gradeWith(80, { bonus: 10 }), c: 'excused' });
   expect(String(rows).match(/Bonus points that count: \d+/g)).toEqual(['Bonus points that count: 9']);
+});
+
+test('the grade that Moodle still shows beside an excuse is ours, unless we never exported it', () => {
+  const run = exporter('moodle');
+  const grades = { a: noted('excused', 'Ill.') };
+  const showing = (grade: string, comment: string) => ({ a: { grade, comment: `Ill. ${comment}` } });
+  run({ a: 10 });
+  run(grades);
+  for (const comment of ['', 'Get well.']) expect(run(grades, showing('10', comment)).byHand).toEqual({});
+  expect(run(grades, showing('15', '')).byHand.a?.grade).toBe('15');
+});
+
+test('if nobody grades on Moodle, no series of exports, imports and downloads finds a grade by hand', () => {
+  const step = fc.record({
+    cell: fc.constantFrom(...([10, 20, 'excused', 'pending'] as const)),
+    isImported: fc.boolean(),
+    isDownloaded: fc.boolean(),
+  });
+  const property = fc.property(fc.array(step, { maxLength: 12, size: 'max' }), (steps) => {
+    const run = exporter('moodle');
+    let onMoodle: Partial<Entry> = {};
+    let roster: Record<string, Partial<Entry>> = {};
+    for (const [nth, { cell, isImported, isDownloaded }] of steps.entries()) {
+      // Another student's comment makes each download a fresh one.
+      if (isDownloaded) roster = { a: onMoodle, b: { grade: '5', comment: `Remark ${nth}.` } };
+      const { all, byHand } = run({ a: cell === 'excused' ? noted(cell, 'Ill.') : cell, b: 5 }, roster);
+      expect(byHand.a).toBeUndefined();
+      const [, grade, comment = ''] = /^a (\w+)\+0 ([^;]*)/.exec(String(all)) ?? [];
+      // An excuse is only a comment, so its import leaves the grade as it is.
+      if (isImported && grade !== undefined) onMoodle = { ...onMoodle, ...(grade !== 'EX' && { grade }), comment };
+    }
+  });
+  fc.assert(property, { numRuns: 300 });
+});
+
+test('a student who has left the roster no longer has a grade by hand', () => {
+  const run = exporter('canvas');
+  run({ a: 10, b: 20 });
+  const { history, byHand } = run({ a: 10, b: 20 }, { a: { grade: '15' } });
+  const submissions = [{ id: 'a' }, { id: 'b', entry: { grade: '20' } }];
+  expect(Object.keys(byHand)).toEqual(['a']);
+  expect(gradesByHand(history, { submissions, sheet: { maximum: 100 } } as unknown as Collected).size).toBe(0);
 });
