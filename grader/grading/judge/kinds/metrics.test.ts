@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { type Metric, type Rule, type StatisticalTest, statisticalTest } from '../../course/suite.ts';
 import type { Tally } from '../runs/tally.ts';
-import { passed, withError } from '../verdict.ts';
+import { passed, violated, withError } from '../verdict.ts';
 import { Metrics, reproducedBy } from './metrics.ts';
 
 const rule = (id: string): Rule => ({
@@ -86,6 +86,11 @@ test('after an exception every metric has its verdict, and none is shown', () =>
   expect(found.wrong).toEqual([]);
 });
 
+test('if the runs themselves fail, no metric is called wrong or shown, even if every run has a value', () => {
+  const found = judged(times(4, { s: 0.01, m: 3 }), ran(4, violated('It is wrong.')));
+  expect(found).toMatchObject({ shown: null, wrong: [] });
+});
+
 test('a rule with two metrics passes only if both are correct', () => {
   const [first, second] = two.metrics as [Metric, Metric];
   const same = { ...two, metrics: [first, { ...second, ...held('residue', 3, 0.1) }] };
@@ -156,6 +161,11 @@ test('the limits themselves pass, and the student is told what is outside them',
   expect(verdictOn({ ...withMedian, row: { ...row, cutOff: 14 } }, 2, 14, 14)?.because).toContain('at least 14 ms');
   expect(verdictOn(aboutTen)?.verdict).toBe('not-established');
   expect(verdictOn(aboutTen, 10, 10, undefined)?.because).toMatch(/1 of .*3/);
+});
+
+test('a median below the cut-off is exact, even if some run was cut off', () => {
+  const { ruleVerdicts } = after([1, 1, 28], { ...withMedian, row: { ...row, cutOff: 28 } }).judge(ran(3));
+  expect(ruleVerdicts.get('time')?.because).toMatch(/^The median of 3 runs is 1 ms \(1 run was cut off at 28\)/);
 });
 
 test('percentiles and tables are shown only if every run has every value', () => {

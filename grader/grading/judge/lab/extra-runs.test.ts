@@ -1,6 +1,6 @@
 /** Which storms get extra runs in a made-up lab. `rare-bugs.system.test.ts` grades a real program. */
 import fc from 'fast-check';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { walkChoices } from '../../../engine/simulator/walk-moves.ts';
 import type { Run } from '../../course/make-world.ts';
 import type { Rule, Storm, Suite } from '../../course/suite.ts';
@@ -39,12 +39,12 @@ describe('in a made-up lab', () => {
 
   const seen = (rule: Rule, runs = 1): TestFailure => ({ ...ruleFailure(rule, 'It is wrong.'), length: 1, runs });
 
-  function judgedOf({ id, part, properties }: Storm, failures: TestFailure[] = [], otherwise = passed) {
+  function judgedOf({ id, part, kind, properties }: Storm, failures: TestFailure[] = [], otherwise = passed) {
     const verdictOn = (rule: string) => (failures.some((it) => it.id === rule) ? violated('') : otherwise);
     const ruleVerdicts = new Map(properties.map((rule) => [rule.id, verdictOn(rule.id)]));
     const error = failures.find((it) => it.verdict === 'stopped' || it.verdict === 'threw');
     const verdict = error === undefined ? worstOf(ruleVerdicts.values()) : { verdict: error.verdict };
-    const result = { id, part, ...verdict, runs: { tried: SEEDS, failed: failures.length } };
+    const result = { id, part, kind, ...verdict, runs: { tried: SEEDS, failed: failures.length } };
     return { result, ruleVerdicts, failures } as unknown as JudgedTest;
   }
 
@@ -93,6 +93,23 @@ describe('in a made-up lab', () => {
     const parts = job.manifest.parts.map((it) => (it.id === 'A' ? { ...it, points: { safe: 18, live: 2 } } : it));
     expect(grade({ b: [seen(live, 40)] }).batches).toHaveLength(8);
     expect(grade({ b: [seen(live, 40)] }, { manifest: { ...job.manifest, parts } }).batches).toEqual(['a1', 'a2']);
+  });
+
+  test('a safety rule with a few points is worth all batches, unless it cannot cap', () => {
+    const parts = job.manifest.parts.map((it) => (it.id === 'A' ? { ...it, points: { safe: 2, live: 18 } } : it));
+    const batchesWith = (changes: object) =>
+      grade({ b: [seen(safe, 40)] }, { manifest: { ...job.manifest, parts, ...changes } }).batches;
+    expect(batchesWith({})).toHaveLength(8);
+    expect(batchesWith({ safetyCap: 100 })).toEqual(['a1', 'a2']);
+  });
+
+  test('a part with nothing left to lose gets none', () => {
+    expect(grade({ c: [seen(safe), seen(live)] }).batches).toEqual([]);
+  });
+
+  test('a part that is not capped for safety gets the blind ones even in a lab with a search', () => {
+    const parts = job.manifest.parts.map((it) => ({ ...it, harmSearch: { faults: [] } }));
+    expect(grade({ c: [seen(live)] }, { manifest: { ...job.manifest, parts } }).batches).toEqual(['c1', 'c2']);
   });
 
   test('in a part that is capped for safety, the search replaces the blind ones', () => {
@@ -151,6 +168,32 @@ describe('in a made-up lab', () => {
       expect([extraAfter([]), extraAfter(walkChoices({ after: 0, moves: new Map() }))]).toEqual([1, undefined]);
     });
 
+    test('skips a part only if a scenario of the part that hosts the search reaches a Todo', () => {
+      const todo = { ...nodeErrorFailure({ kind: 'todo', text: '' }), length: 1 };
+      function isSearched(host: string, kind: string, part: string, failures: TestFailure[]) {
+        const other = { ...stormOf('a', live), id: 'other', kind, part, ownRule: live } as Storm;
+        const own = new Map(storms.map((storm) => [storm.id, judgedOf(storm, storm.id === 'a' ? [seen(safe)] : [])]));
+        own.set(other.id, judgedOf(other, failures));
+        const parts = job.manifest.parts.map((it) => (it.id === host ? { ...it, harmSearch: { faults: [] } } : it));
+        const harmIn = vi.fn<Examiner['harmIn']>();
+        const lab = { ...job, manifest: { ...job.manifest, parts } };
+        withExtraRuns(own, lab, { ...suite, public: [...storms, other] }, { batchOf: (it) => judgedOf(it), harmIn });
+        return harmIn.mock.calls.some(([searched]) => searched === 'A');
+      }
+      expect(isSearched('A', 'scenario', 'A', [seen(live), todo])).toBe(false);
+      expect(isSearched('B', 'scenario', 'B', [todo])).toBe(false);
+      expect(isSearched('A', 'scenario', 'B', [todo])).toBe(true);
+      expect(isSearched('A', 'storm', 'A', [todo])).toBe(true);
+      expect(isSearched('A', 'scenario', 'A', [seen(live)])).toBe(true);
+    });
+
+    test('goes on to the next part if one allows no search', () => {
+      const own = new Map(storms.map((storm) => [storm.id, judgedOf(storm, [seen(safe)])]));
+      const harmIn = vi.fn<Examiner['harmIn']>();
+      withExtraRuns(own, job, suite, { batchOf: (storm) => judgedOf(storm), harmIn });
+      expect(harmIn.mock.calls.map(([part]) => part)).toEqual(['A', 'C']);
+    });
+
     test('decides the cap of a step that caps only with harm', () => {
       const capsAfter = (found: TestFailure[]) => search({ c: [doubtful] }, found).caps[2];
       expect([capsAfter([]), capsAfter([harm])]).toEqual([undefined, 'safe']);
@@ -169,6 +212,7 @@ describe('in a made-up lab', () => {
   test('a common exception sends them to the parts that it does not cap yet', () => {
     const threw = { ...nodeErrorFailure({ kind: 'threw', text: '' }), length: 1, runs: 40 };
     expect(grade({ b: [threw], a2: [threw] })).toMatchObject({ points: [10, 20, 40], batches: ['a1', 'a2'] });
+    expect(grade({ b: [threw, seen(tidy, 40)], a2: [threw] }).points[0]).toBe(10);
   });
 
   test('a common failure does not hide a rare one that is more serious', () => {
@@ -237,6 +281,10 @@ describe('in a made-up lab', () => {
     expect(searchedAfter('storm', [seen(tidy, 20)])).toBe('');
     expect(searchedAfter('storm', [seen(tidy, 2)], { runs: { tried: 5 } })).toBe('');
     expect(searchedAfter('scenario', [seen(live)], { runs: { tried: 1 } })).toBe('a,b');
+  });
+
+  test('a failure in a sweep is rare, however many of its cases have it', () => {
+    expect(searchedAfter('sweep', [seen(live, 40)])).toBe('a,b');
   });
 
   test('a cost that a scenario measures causes none, and neither does an endless scenario', () => {

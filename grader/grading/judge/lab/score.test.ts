@@ -4,12 +4,14 @@ import { describe, expect, test } from 'vitest';
 import type { Manifest } from '../../course/manifest.ts';
 import { rulesOf } from '../../course/rules-of.ts';
 import type { Rule, Test } from '../../course/suite.ts';
+import type { Problem } from '../../loader/program.ts';
 import { limitFailure, ruleFailure } from '../kinds/test-failure.ts';
 import {
   notEstablished,
   notRunAfter,
   passed,
   type RuleVerdict,
+  rejected,
   remark,
   skipped,
   stopped,
@@ -52,7 +54,7 @@ const suite = [
 
 type Findings = { readonly [test: string]: { readonly [rule: string]: RuleVerdict } };
 
-/** Whatever `findings` does not mention has passed. */
+/** Whatever `findings` does not mention has passed. `kinds`: more about the failures of "rule" or "rule in test". */
 function score(findings: Findings, changes: object = {}, tests = suite, kinds: { [rule: string]: object } = {}) {
   const judged = tests.map((it) => {
     const ids = 'properties' in it ? it.properties.map(({ id }) => id) : [];
@@ -61,7 +63,8 @@ function score(findings: Findings, changes: object = {}, tests = suite, kinds: {
     const result = { id: it.id, part: it.part, kind: it.kind, hasOurPeers, ...worstOf(ruleVerdicts.values()) };
     const failures = [...ruleVerdicts].flatMap(([id, { verdict, why }]) => {
       if (why === 'endless') return [limitFailure('endless', '')];
-      return verdict === 'violated' ? [{ ...ruleFailure(ruleOf(id) as Rule, ''), hasOurPeers, ...kinds[id] }] : [];
+      const kind = kinds[`${id} in ${it.id}`] ?? kinds[id];
+      return verdict === 'violated' ? [{ ...ruleFailure(ruleOf(id) as Rule, ''), hasOurPeers, ...kind }] : [];
     });
     return { result, ruleVerdicts, failures } as unknown as JudgedTest;
   });
@@ -123,13 +126,40 @@ describe('getting stuck only with our peers', () => {
     expect(pointsFor(duels, {}, [...onlyEarlier, scenario])[1]).toBe(30);
   });
 
-  test('counts in full if a test of the part was skipped', () => {
-    const [a] = score({ ...stuck, a2: everywhere(skipped()) }, {}, tests);
+  test('counts in full if only a scenario establishes liveness among its own nodes', () => {
+    const scenario = { ...storm('a2', 'A', 'elect'), kind: 'scenario', ownRule: ruleOf('elect') } as Test;
+    expect(pointsFor(stuck, {}, [storm('a1', 'A', 'vote'), scenario, storm('played-a', 'A', ...ofA)])).toEqual([10]);
+  });
+
+  test("is refunded in a part without liveness rules, if its storm establishes an earlier part's", () => {
+    const lab = { parts: [parts[0], { id: 'B', points: { commit: 40 } }] };
+    expect(pointsWith({ 'played-b': { elect: wrong } }, lab)).toEqual([30, 30]);
+  });
+
+  test('shares the limit with the costs too', () => {
+    const lab = { parts: [{ id: 'A', points: { vote: 6, elect: 20, rate: 4 } }] };
+    const [a] = score({ ...stuck, a3: { rate: wrong } }, lab, [...tests, storm('a3', 'A', 'rate')]);
+    expect(a).toMatchObject({ points: 20, refund: 14 });
+  });
+
+  test('is refunded even if the same test finds a convention violated among its own nodes', () => {
+    const findings = { 'played-a': { elect: wrong, status: wrong } };
+    expect(pointsFor(findings, {}, tests, { status: { hasOurPeers: false } })[0]).toBe(20);
+  });
+
+  test.each([
+    ['was skipped', skipped()],
+    ['was not run', notEstablished('not-run', '')],
+    ['waits for another part', notEstablished('waiting', '')],
+    ['needs a file that cannot run', rejected({ file: 'A.ts', line: 1, text: 'It is wrong' } as Problem)],
+  ])('counts in full if a test of the part %s', (_, found) => {
+    const [a] = score({ ...stuck, a3: { style: found } }, {}, [...tests, storm('a3', 'A', 'style')]);
     expect([a?.points, a?.properties.some((it) => it.isOnlyWithOurPeers)]).toEqual([10, false]);
   });
 
   test('counts in full if a later regular part finds the rule violated among its own nodes', () => {
     expect(pointsWith({ ...stuck, b: { elect: wrong } })).toEqual([10, 40, 30, 15]);
+    expect(pointsWith({ ...stuck, b: { elect: wrong, status: wrong } })).toEqual([10, 36, 30, 15]);
     expect(pointsWith({ ...stuck, d: { elect: wrong } })).toEqual([20, 40, 30, 15]);
     const isAtStakeIn = (part: string) => isAtStake(score(stuck, {}, tests), part, { id: 'elect', class: 'liveness' });
     expect(['B', 'D'].map(isAtStakeIn)).toEqual([true, false]);
@@ -141,6 +171,17 @@ describe('getting stuck only with our peers', () => {
     expect(isAtStake(parts, 'A', { id: 'elect', class: 'liveness' })).toBe(true);
   });
 
+  test('puts only liveness at stake again, and not a convention that is already lost', () => {
+    const scored = score({ ...stuck, a1: { status: wrong } }, {}, tests);
+    expect(['elect', 'status'].map((id) => isAtStake(scored, 'A', ruleOf(id) as Rule))).toEqual([true, false]);
+  });
+
+  test('adds the refund to what a violation of that rule among its own nodes would cost', () => {
+    const scored = score(stuck, {}, tests);
+    const costInB = (id: string) => costOf(scored, 'B', [ruleOf(id) as Rule]);
+    expect(['elect', 'progress'].map(costInB)).toEqual([20 + 10, 30]);
+  });
+
   test('is not giving up, if a storm sees the duty done among its own nodes', () => {
     const duties = [{ does: 'elects a leader', rule: 'elect', scenarios: ['played-a'] }];
     const lab = { parts: [{ ...parts[0], duties }] };
@@ -149,6 +190,11 @@ describe('getting stuck only with our peers', () => {
     const alsoAlone = { parts: [{ ...parts[0], duties: [{ ...duties[0], scenarios: ['played-a', 'a1'] }] }] };
     const unreached = { a1: { elect: notEstablished('never-happened', '') } };
     expect(score({ ...stuck, ...unreached }, alsoAlone, tests)[0]?.cap?.cause).toBe('gives-up');
+  });
+
+  test('is the only failure with our peers that is refunded, even if nothing caps', () => {
+    const lab = { parts: [{ id: 'A', points: { vote: 20, elect: 10 } }], safetyCap: 100 };
+    expect(pointsWith({ 'played-a': { vote: wrong } }, lab)).toEqual([10]);
   });
 
   test('does not extend to safety, and leaves the rule at stake among its own nodes', () => {
@@ -252,6 +298,17 @@ describe('a safety violation', () => {
     }
   });
 
+  test('is explained by harm if there is any: a violated guarantee, or else the step that led to one', () => {
+    const lab = { parts: [{ id: 'A', points: { vote: 10, commit: 10 } }, parts[2]] };
+    const tests = [storm('a1', 'A', 'vote', 'commit'), storm('c', 'C', 'other')];
+    const capWith = (kinds: { [rule: string]: object }) =>
+      score({ a1: { vote: wrong, commit: wrong }, c: { other: wrong } }, lab, tests, kinds)[0]?.cap;
+    const after = (step: string) => ({ isGuarantee: true, afterSteps: [step] });
+    expect(capWith({ commit: after('vote') })).toMatchObject({ rule: 'commit', harm: 'commit' });
+    expect(capWith({ other: after('commit') })).toMatchObject({ rule: 'commit', harm: 'other' });
+    expect(capWith({})).toMatchObject({ rule: 'vote', harm: null });
+  });
+
   test('is explained by a guarantee, as the first test states it', () => {
     const properties = [ruleOf('vote'), { ...ruleOf('elect'), class: 'safety', isGuarantee: true }];
     const tests = [{ ...storm('a1', 'A'), properties } as unknown as Test, storm('a2', 'A', 'elect')];
@@ -286,6 +343,53 @@ describe('a violation without harm', () => {
     const harm = { isGuarantee: true, afterSteps: ['vote'] };
     expect(uncapped({ vote, commit: harm })).toEqual(['vote']); // a later part's bug must not cap this one
     expect(uncapped({})).toBeUndefined();
+  });
+
+  test('is not blamed on our peers because another rule is a guarantee', () => {
+    const commit = { isGuarantee: true, hasOurPeers: true };
+    const [a] = score({ a1: { vote: wrong }, b: { commit: wrong } }, {}, suite, { commit });
+    expect(a?.cap).not.toHaveProperty('hasOurPeers');
+  });
+});
+
+describe('a step that caps only with harm', () => {
+  const lenient = { capsOnlyWithHarm: true };
+
+  test('costs just its points, and is the only violation that is listed as uncapped', () => {
+    const scored = score({ a1: { vote: wrong, status: wrong } }, {}, suite, { vote: lenient });
+    expect(scored.map(({ points }) => points)).toEqual([20, 40, 30, 15]);
+    expect(scored[0]).toMatchObject({ cap: null, uncappedSteps: ['vote'] });
+  });
+
+  test('is not listed if the teacher turns off the cap or the rule', () => {
+    for (const lab of [{ safetyCap: 100 }, { parts: [{ id: 'A', points: { vote: 0, elect: 30 } }] }])
+      expect(score({ a1: { vote: wrong } }, lab, suite, { vote: lenient })[0]).not.toHaveProperty('uncappedSteps');
+  });
+
+  test('is charged without a cap if only a later part finds it', () => {
+    expect(pointsFor({ b: { vote: wrong } }, {}, suite, { vote: lenient })).toEqual([30, 34, 30, 15]);
+  });
+
+  test('caps its part if another of its tests finds a violation that needs no harm', () => {
+    const findings = { a1: { vote: wrong }, a2: { vote: wrong } };
+    expect(pointsFor(findings, {}, suite, { 'vote in a1': lenient })).toEqual([15, 20, 30, 8]);
+  });
+
+  test('caps only the later part if that one finds a violation that needs no harm', () => {
+    const findings = { a1: { vote: wrong }, b: { vote: wrong } };
+    expect(pointsFor(findings, {}, suite, { 'vote in a1': lenient })).toEqual([24, 20, 30, 8]);
+  });
+
+  test("causes no cap after an independent part's violation of the same rule", () => {
+    const lab = { parts: [parts[0], { id: 'C', buildsOn: [], points: { vote: 5, other: 25 } }] };
+    const tests = [storm('a1', 'A', ...ofA), storm('c', 'C', 'vote', 'other')];
+    const findings = { a1: { vote: wrong }, c: { vote: wrong } };
+    expect(pointsFor(findings, lab, tests, { 'vote in c': lenient })).toEqual([15, 25]);
+  });
+
+  test("causes no cap if only an earlier part's test finds it", () => {
+    const tests = [...suite, storm('a3', 'A', 'commit')];
+    expect(pointsFor({ a3: { commit: wrong } }, {}, tests, { commit: lenient })).toEqual([30, 30, 30, 15]);
   });
 });
 
@@ -495,6 +599,10 @@ test('open points are those that only lack evidence, as far as the caps allow', 
   expect(openPoints({ parts: scored })).toBe(20 + 15);
 });
 
+test('open points leave out the bonus', () => {
+  expect(openPoints({ parts: score({ d: { extra: notEstablished('not-run', '') } }) })).toBe(0);
+});
+
 test.each<[string, Findings, string[]]>([
   ['A', {}, ['vote', 'elect', 'status']],
   ['A', { a1: { vote: todo, elect: todo } }, ['vote', 'status']],
@@ -509,12 +617,19 @@ test.each<[string, Findings, string[]]>([
 test.each<[Findings, string[], number]>([
   [{}, ['status', 'elect'], 24],
   [{}, ['vote'], Number.POSITIVE_INFINITY],
+  [{}, ['status', 'vote'], Number.POSITIVE_INFINITY],
+  [{}, ['unlisted'], 0],
   [{ a1: { vote: wrong } }, ['status'], 0],
   [{ a1: { vote: wrong } }, ['status', 'elect'], 15],
   [{ a1: { elect: threw } }, ['status'], 0],
   [{ a1: { elect: threw } }, ['vote'], Number.POSITIVE_INFINITY],
 ])('after %j, violations of %j in part A would cost %d', (findings, ids, expected) => {
   expect(costOf(score(findings), 'A', ids.map(ruleOf) as Rule[])).toBe(expected);
+});
+
+test('a violation costs nothing in a part that is not scored, or of a rule that no part lists', () => {
+  expect(costOf(score({}), 'unscored', [ruleOf('vote') as Rule])).toBe(0);
+  expect(isAtStake(score({}), 'A', ruleOf('unlisted') as Rule)).toBe(false);
 });
 
 test('violations of rules that are not at stake change no points', () => {

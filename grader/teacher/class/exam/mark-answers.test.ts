@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
+import type { History } from '../../../web/exam/attempts.ts';
 import type { AcceptedFile, RejectedFile } from './hand-ins.ts';
 import { markAnswers } from './mark-answers.ts';
 import type { Material } from './open-exam.ts';
-import { ada, bob, record } from './record.fixture.ts';
+import { ada, bob, cy, record } from './record.fixture.ts';
 
 /** Its moves are "wait" and "crash s1", which wins. */
 const game = {
@@ -20,6 +21,14 @@ const file = (moves: string[], cause = '', label = 'a.json'): AcceptedFile => ({
   exam: bob,
   answers: [
     { moves, cause },
+    { moves: [], cause: '' },
+  ],
+});
+/** Its student has tried these moves for the first flaw. */
+const tried = (history: History, moves: string[] = []): AcceptedFile => ({
+  ...file([]),
+  answers: [
+    { moves, cause: '', history },
     { moves: [], cause: '' },
   ],
 });
@@ -53,6 +62,11 @@ test.each<[string, Parameters<typeof mark>, string, RegExp]>([
     '3 ? 0 0',
     /different answers: a.json, b.json.*still holds/,
   ],
+  ['an attempt without a win', [tried(['wait'])], '? 0 0 0', /^$/],
+  ['an attempt and a loss', [tried(['wait'], ['wait'])], '? 0 0 0', /still holds/],
+  ['a history without a move', [tried([0])], '0 0 0 0', /^$/],
+  ['a run with their own node numbers', [file(['crash s12', 'crash s22'])], '3 0 0 0', /^$/],
+  ["an attempt with a neighbour's moves", [tried(['crash s11', 0, 'crash s21'])], '? 0 0 0', /node numbers of ada.$/],
   ['a copy', [win, win], '3 ? 0 0', /^2 files have the same answers/],
   ['a win and a rejected file', [win, rejected], '3 ? ? ?', /^x.html may be theirs, but does not count.$/],
   ['only a rejected file', [rejected], '', /download their work again/],
@@ -89,4 +103,62 @@ test('only ten runs are replayed, but all are kept', () => {
     ...Array(10).fill(expect.stringContaining('still holds')),
     expect.stringContaining('assumed'),
   ]);
+});
+
+test('a run that was not replayed earns no mark, and does not become a 0', () => {
+  const losses = Array.from({ length: 10 }, (_, nth) => file(Array(nth + 1).fill('wait')));
+  expect(mark(...losses, win).flaws[0]).toMatchObject({ runMark: undefined });
+});
+
+test('new attempts change the hash only until there is a run', () => {
+  const [early, later] = [['wait'], ['wait', 'wait']];
+  expect(mark(tried(early)).hash).not.toBe(mark(tried(later)).hash);
+  expect(mark(tried(early), tried(later)).hash).toBe(mark(tried(later)).hash);
+  expect(mark(tried(early, ['crash s12'])).hash).toBe(mark(tried(later, ['crash s12'])).hash);
+});
+
+test('the examiner sees every history, except one that is only the start of another', () => {
+  const longest = ['wait', 0, 'wait', 'wait'];
+  const other = ['wait', 'wait', 'wait'];
+  const files = [['wait'], other, longest, ['wait', 0], longest].map((history) => tried(history));
+  expect(mark(...files).flaws[0]?.histories).toEqual([longest, other]);
+});
+
+test('the examiner sees each different cause once, with its file', () => {
+  const { flaws } = mark(win, win, file([], '', 'b.json'), file([], 'Because.', 'c.json'));
+  expect(flaws[0]?.causes).toEqual([
+    { label: 'a.json', cause: 'Why.' },
+    { label: 'c.json', cause: 'Because.' },
+  ]);
+});
+
+test('feedback goes to the last of their files that came from a platform', () => {
+  const uploaded = (name: string): AcceptedFile => ({ ...win, returned: { platform: 'moodle', name } });
+  expect(mark(uploaded('first'), uploaded('second'), win).returned?.name).toBe('second');
+  expect(mark(win).returned).toBeUndefined();
+});
+
+test("a file with a neighbour's moves is remarked on for both students, and for nobody else", () => {
+  const copied = tried(['crash s11', 'crash s21']);
+  const remark = 'a.json, from Sam (bob), has moves with the node numbers of ada.';
+  const remarks = [ada, bob, cy].map((exam) => markAnswers(exam, [copied], record, material).remarks);
+  expect(remarks).toEqual([[remark], [remark], []]);
+});
+
+test.each<[string, Pick<RejectedFile, 'exams' | 'mentioned'>, string[]]>([
+  ['may be from either of two students', { exams: [ada, bob] }, ['ada', 'bob']],
+  ['is from one student and mentions another', { exams: [bob], mentioned: [cy] }, ['bob', 'cy']],
+  ['is from nobody but mentions a student', { exams: [], mentioned: [cy] }, ['cy']],
+  ['connects no students', { exams: [bob], mentioned: [] }, []],
+])('a rejected file that %s is explained to those whom it concerns', (_, whose, ids) => {
+  const files = [{ ...rejected, why: 'It is damaged.', ...whose }];
+  const told = record.exams.filter((exam) =>
+    markAnswers(exam, files, record, material).remarks.includes('x.html concerns them. It is damaged.'),
+  );
+  expect(told.map(({ id }) => id)).toEqual(ids);
+});
+
+test('a rejected file that mentions a student does not keep their blank answers from getting 0', () => {
+  const { flaws } = mark(file([]), { ...rejected, exams: [ada], mentioned: [bob] });
+  expect(flaws).toMatchObject(Array(2).fill({ runMark: 0, causeMark: 0 }));
 });

@@ -64,3 +64,8 @@ test('a table whose rows or columns are unclear is refused', () => {
   expect(() => refill(['bob', 'BOB'], all)).toThrow('also listed at marks.csv:2');
   expect(() => refill([], all, all, 'id')).toThrow(/"name" is missing.*a new one/);
 });
+
+test("a new row has empty cells in the examiner's own columns", () => {
+  const { rows } = refill([], [present(ada)], [], `notes,${HEAD},more notes`);
+  expect(rows[1]).toEqual(['', 'ada', 'ada', '3', '', '0', '0', '', '10', '', 'A', '', '']);
+});

@@ -3,9 +3,9 @@ import { describe, expect, test } from 'vitest';
 import { courseOf } from '#dev/tiny-course';
 import { refusalOf, transcriptOf } from '#dev/transcript';
 import { DAY } from '../../course/time.ts';
-import { adjustmentsFor, noAdjustments, withFullStop } from './adjustments.ts';
+import { adjustmentsFor, dismissalsFor, noAdjustments, withFullStop } from './adjustments.ts';
 import { readAdjustments } from './read-adjustments.ts';
-import { adjustmentsFile, afterDue, excuse, workOf } from './work.fixture.ts';
+import { adjustmentsFile, afterDue, assignmentNamed, courseFileWith, excuse, workOf } from './work.fixture.ts';
 
 describe('the file', () => {
   const read = (text: string) =>
@@ -25,6 +25,10 @@ describe('the file', () => {
     ['override', '0', { points: 0, bonus: 0 }],
     ['override', '"14,5 of 20 + 20"', { points: 72.5, bonus: 20 }],
     ['override', '1/4+3', { points: 25, bonus: 3 }],
+    ['points', '+5', { points: 5 }],
+    ['points', '100', { points: 100 }],
+    ['points', '-2.5', { points: -2.5 }],
+    ['points', '"− 12,5"', { points: -12.5 }],
     ['extension', '+12 Days', { when: { after: 12 * DAY } }],
     ['extension', '1hour', { when: { after: DAY / 24 } }],
     ['extension', '2027-03-11 12:00', { when: afterDue(1) }],
@@ -33,6 +37,31 @@ describe('the file', () => {
     ['upload', 'ada/final', { path: 'ada/final' }],
   ])('may have %s,%s', (kind, value, decision) => {
     expect(read(adjustmentsFile(`0,ada,${kind},${value},Agreed`))).toEqual([{ ...excuse, kind, ...decision }]);
+  });
+
+  test.each(['0', '-0', '101', '-101', '5 more', 'about 5', '+-5', '1.2.3', ''])('may not add %j points', (value) => {
+    expect(() => read(adjustmentsFile(`0,ada,points,${value},Agreed`))).toThrow(
+      'a.csv:2: For points, the value must be the points to add or deduct',
+    );
+  });
+
+  test('may not have words before the points of an override', () => {
+    expect(() => read(adjustmentsFile('0,ada,override,minus 5,Agreed'))).toThrow('must be the points out of 100');
+  });
+
+  test('may say that an upload is from nobody, which concerns everyone in that lab', () => {
+    const lines = ['0,Nobody,upload,stray.zip', '0,ada,upload,ada.zip', '0,nobody,excuse,', '1,nobody,upload,x.zip'];
+    expect(dismissalsFor('00', read(adjustmentsFile(...lines.map((it) => `${it},Agreed`))))).toEqual([
+      { ...excuse, kind: 'dismissal', path: 'stray.zip', student: '*' },
+    ]);
+  });
+
+  test('must name the part of a lab that is assigned in parts', () => {
+    const course = courseFileWith({
+      assignments: ['A', 'B'].map((part) => assignmentNamed(`00${part}`, { parts: [part] })),
+    });
+    const path = join(courseOf({ 'a.csv': adjustmentsFile('0,ada,excuse,,Agreed') }), 'a.csv');
+    expect(() => readAdjustments(path, 'a.csv', course)).toThrow(/00A.*00B.*Write one of these\.$/);
   });
 
   test('is refused if a line could be misunderstood', async () => {

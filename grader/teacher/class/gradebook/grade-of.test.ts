@@ -132,6 +132,48 @@ test('under an override, the notes mention the penalty exactly if it reduces the
       }
 });
 
+test('a student with an upload keeps its grade, and the teacher hears of a stray upload with their name', () => {
+  const linesFor = (work: Partial<Work>, own: Adjustment[] = []) =>
+    gradeFor(work, own).doubts.map(({ kind, line }) => `${kind}: ${line}`);
+  const closest = ['other.zip', 'adda.zip'];
+  expect(gradeFor({ closest })).toMatchObject({
+    points: 80,
+    doubts: [
+      { text: expect.stringMatching(/^No name on the roster is closer to other.zip.*To count it instead/) },
+      { text: expect.stringContaining('closer to adda.zip') },
+      { text: expect.stringMatching(/^To keep ada.zip,/) },
+    ],
+  });
+  expect(linesFor({ closest })).toEqual([
+    'another: 00,ada,upload,other.zip,REASON',
+    'another: 00,ada,upload,adda.zip,REASON',
+    'another: 00,ada,upload,ada.zip,REASON',
+  ]);
+  // Each upload is offered only once.
+  expect(linesFor({ closest, guesses: [...guesses, { path: 'third.zip', why: '' }] })).toEqual([
+    'guessed: 00,ada,upload,other.zip,REASON',
+    'guessed: 00,ada,upload,third.zip,REASON',
+    'another: 00,ada,upload,adda.zip,REASON',
+    'guessed: 00,ada,upload,ada.zip,REASON',
+  ]);
+  expect(linesFor({ closest }, [adjustmentOf({ kind: 'upload', path: 'ada.zip' })])).toEqual([]);
+});
+
+test("unused points are reported only if they are the student's own", () => {
+  const forAll = { ...plus(1, '*'), place: 'a.csv:3' };
+  expect(gradeFor({}, [forAll, excuse]).doubts).toEqual([]);
+  expect(gradeFor({}, [forAll, plus(5), excuse]).doubts).toEqual([
+    { kind: 'unused', text: 'The points at a.csv:2 do not count, because the excuse is final.' },
+  ]);
+});
+
+test('a grade with added points has each line, and the grade without them', () => {
+  expect(gradeFor(twoDaysLate, [plus(5, '*'), plus(-2.5)]).added).toEqual({
+    to: 64,
+    lines: ['5 * Agreed', '-2.5 ada Agreed'],
+  });
+});
+
 test('an excuse returns the free late days, but an override does not', () => {
   const daysUsed = (work: Partial<Work>, changes: Partial<Terms>) =>
     [[], [override(90)], [excuse]].map((own) => gradeFor(work, own, changes).freeDays);

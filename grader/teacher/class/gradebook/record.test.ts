@@ -6,7 +6,15 @@ import type { OpenUploads } from '../open-uploads.ts';
 import type { Recorded } from '../records/records.ts';
 import { readRecords, writeRecords } from '../records/store.ts';
 import type { Grade, Work } from './grade.ts';
-import { lossesBetween, recordedAt, recordGrades, recordPlaceIn, refuseLosses, wasRecordedAt } from './record.ts';
+import {
+  historyAt,
+  lossesBetween,
+  recordedAt,
+  recordGrades,
+  recordPlaceIn,
+  refuseLosses,
+  wasRecordedAt,
+} from './record.ts';
 import { noteRevision, refuseLostRevisions } from './revisions.ts';
 import { gradeWith, scoreOf, workOf } from './work.fixture.ts';
 
@@ -39,6 +47,7 @@ const accepted: Case[] = [
   ['a corrected time', ada(80), ada(72, timed)],
   ['a new deduction', ada(80), ada(75, withPoints(80, '-5 ada'))],
   ['a further deduction', ada(82, withPoints(80, '2 ada')), ada(77, withPoints(80, '2 ada', '-5 ada'))],
+  ['a deduction that replaces a smaller one', ada(78, withPoints(80, '-2 ada')), ada(75, withPoints(80, '-5 ada'))],
   ['a grade on the platform', ada(80), ada('pending', { doubts: [...doubts, { kind: 'byHand', text: '' }] })],
   ['a new id with the old one as an alias', ada(80), ada(80, {}, { id: 'a', aliases: ['ADA'], upload: 'a' })],
   ['a new id with the same upload', ada(80), ada(80, {}, { id: 'a' })],
@@ -48,6 +57,7 @@ const accepted: Case[] = [
 test.each<[string, Recorded[], Recorded[]]>([
   ['a deleted line that added points', [ada(85, withPoints(80, '5 ada'))], [ada(80)]],
   ['the same, with a corrected time', [ada(85, withPoints(80, '5 ada'))], [ada(80, timed)]],
+  ['a changed line that added points', [ada(85, withPoints(80, '5 ada'))], [ada(82, withPoints(80, '2 ada'))]],
   ['a loss that comes with a new deduction', [ada(80)], [ada(70, withPoints(75, '-5 ada'))]],
   ['a lower bonus that comes with one', [ada(80, { bonus: 5 })], [ada(75, withPoints(80, '-5 ada'))]],
   ["another group's override", [ada(80, {}, { group: 'A' })], [ada(0, overridden('B 0'), { group: 'B' })]],
@@ -121,6 +131,17 @@ test('a grade counts as recorded under a new id, although the history has only t
   const renamed = ada(90, {}, { id: 'a' });
   for (const grade of [ada(90), renamed]) recordGrades(place, [grade]);
   expect(wasRecordedAt(place)(renamed)).toBe(true);
+});
+
+test("a student's history has only their own changes, oldest first, under any of their ids", () => {
+  const place = recordPlaceIn(courseOf({}));
+  const bob = ada(50, {}, { id: 'bob', upload: 'bob.zip' });
+  const renamed = ada(72, { notes: ['Late.'] }, { id: 'A1', aliases: ['ada'] });
+  for (const grade of [ada(80), renamed]) recordGrades(place, [grade, bob]);
+  expect(historyAt(place, renamed.work)).toEqual([
+    { column: 'lab 00', before: '', after: '80', why: '' },
+    { column: 'lab 00', before: '80', after: '72', why: 'Late.' },
+  ]);
 });
 
 test("a lab's history may not shrink, unless it is outside the course's results", () => {

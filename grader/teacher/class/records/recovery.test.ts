@@ -1,5 +1,5 @@
 /** Every state of the two copies of the records. `store.test.ts` follows them through the commands. */
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { unzipSync } from 'fflate';
 import { expect, test } from 'vitest';
@@ -7,7 +7,7 @@ import { contentsOf } from '#dev/commands';
 import { courseOf, type Files } from '#dev/tiny-course';
 import { decode, encode } from './format.ts';
 import type { Records } from './records.ts';
-import { RECORDS, readRecords, recoverRecords, SPARE, writeRecords } from './store.ts';
+import { RECORDS, readRecords, recoverRecords, SPARE, withSnapshot, writeRecords } from './store.ts';
 import { hadRecords, namesIn } from './traces.ts';
 
 const empty = { grades: [], history: [] };
@@ -88,4 +88,15 @@ test('of records in the old format, only the damaged one is given up', () => {
   expect(recoverRecords(folder)).toBe('lost');
   expect(readRecords(folder)).toEqual({ ...intact, work: undefined, written: undefined });
   expect(Object.keys(contentsOf(join(folder, '.kept')))).not.toContain('work.json.gz');
+});
+
+test('a reader sees one version of the records until its outermost snapshot ends', () => {
+  const folder = folderWith('older', 'older');
+  const seen = withSnapshot(() => {
+    const first = readRecords(folder);
+    writeFileSync(join(folder, RECORDS), encode(states.newer)); // as another command would
+    return [first, withSnapshot(() => readRecords(folder)), readRecords(folder)];
+  });
+  expect(seen).toEqual([states.older, states.older, states.older]);
+  expect(readRecords(folder)).toEqual(states.newer);
 });

@@ -113,3 +113,57 @@ test("a late student is pointed out if the group's work is on time for another m
   expect(added(resultFor(late), { ...bob, team: 'two' }, resultFor({}, reportOf(), [excuse]))).toEqual([]);
   expect(added(resultFor(late, reportOf(), [override(90)]), resultFor({ ...late, group: undefined }), bob)).toEqual([]);
 });
+
+const textsOf = (result: Result) => result.concerns.map(({ kind, text }) => `${kind}: ${text}`);
+
+test('a bonus part is up for review only if the student has attempted it, and never explains a zero', () => {
+  const properties = [
+    { id: 'fast', verdict: 'stopped', points: 0, of: 5, because: 'Too long.' },
+    { id: 'safe', verdict: 'violated', points: 0, of: 5, because: 'Two leaders.' },
+  ];
+  const withBonus = (unstarted: string[]) => {
+    const report = reportOf({ points: 0, parts: [{ id: 'C', bonus: true, properties }], unstarted });
+    return resultFor({}, testedOf(report, undefined));
+  };
+  expect(withBonus(['C'])).toMatchObject({ score: { unattempted: ['C'] }, concerns: [] });
+  expect(withBonus([]).score?.unattempted).toBeUndefined();
+  expect(textsOf(withBonus([]))).toEqual(['stopped: part C, fast, 5 bonus points: Too long.']);
+});
+
+test('a cap that shows no harm is reported once for each violation, with what it costs in each part', () => {
+  const ruleOf = (id: string) => ({ id, verdict: 'violated', points: 0, of: 5, because: `It breaks ${id}.` });
+  const partOf = (id: string, cap: object, changes: object = {}) => ({
+    id,
+    properties: [],
+    charges: [],
+    cap: { cause: 'safety', ...cap },
+    ...changes,
+  });
+  const parts = [
+    partOf('A', { part: 'A', rule: 'order', harm: 'order' }, { properties: [ruleOf('order')] }),
+    partOf('B', { part: 'B', rule: 'vote', atStake: 12 }, { properties: [ruleOf('term'), ruleOf('vote')] }),
+    partOf('C', { part: 'B', rule: 'vote', atStake: 1 }),
+    partOf('D', { part: 'D', rule: 'log', atStake: 3, hasOurPeers: true }, { charges: [ruleOf('log')] }),
+  ];
+  const after = (changes: object, counted?: string[]) =>
+    textsOf(resultFor({}, testedOf(reportOf({ parts, ...changes }), counted)));
+  expect(after({ harmSearchRuns: 40 })).toEqual([
+    'unproven: part B, vote: the cap costs 12 points in part B and 1 point in part C. It breaks vote. ' +
+      'The search for harm made 40 runs.',
+    'unproven: part D, log: the cap costs 3 points in part D. It breaks log. ' +
+      'We saw this guarantee fail only next to nodes that the test provides. The search for harm made 40 runs.',
+  ]);
+  expect(after({}, ['C']), 'the cause is in a part that does not count').toEqual([
+    expect.stringMatching(/^unproven: part B, vote: the cap costs 1 point in part C\..* no search for harm beyond/),
+  ]);
+});
+
+test('for an upload that is not on the roster, the teacher is told whose names are closest', () => {
+  const closestStudents = [
+    { name: 'Ada King', id: 'ak1' },
+    { name: 'adam', id: 'adam' },
+  ];
+  expect(textsOf(resultFor({ isEnrolled: false, closestStudents }))).toEqual([
+    expect.stringMatching(/^stranger: On the roster, the name is closest to Ada King \(ak1\) and adam\. Download/),
+  ]);
+});
