@@ -19,12 +19,6 @@ import type { Result } from './result.ts';
 const isOnPlatform = ({ grade }: Mark, entry: Entry | undefined): boolean =>
   entry?.grade !== undefined && (grade === undefined ? entry.grade === 'EX' : isShownAs(grade, entry.grade));
 
-/** Moodle shows an excuse only in the comment, and keeps whatever grade the row had before. */
-const isExcuseOnMoodle = ({ grade, comment }: Mark, entry: Entry | undefined): boolean =>
-  grade === undefined && comment !== '' && commentIn(entry).includes(comment);
-
-const commentIn = (entry: Entry | undefined): string => entry?.comment?.replace(/\s+/g, ' ') ?? '';
-
 /** `isFresh`: the roster has grades, and is not the one that the last export saw. */
 function rosterStatus(students: readonly Pick<Result, 'id' | 'entry'>[], history: ExportHistory | undefined) {
   const graded = students.flatMap(({ id, entry }) => (entry?.grade ? [[id, entry.grade, entry.comment]] : []));
@@ -42,9 +36,7 @@ export function gradesByHand(
   const found = new Map<string, ByHand>();
   for (const { id, entry } of submissions) {
     const { sent = [], possible = [], decision = decisionOf([]), byHand } = rows.get(id) ?? {};
-    const expected = sent.filter((_, nth) => possible.includes(nth));
-    const isExcused = expected.some((mark) => isExcuseOnMoodle(mark, entry));
-    const isOurs = (isExcused ? sent : expected).some((mark) => isOnPlatform(mark, entry));
+    const isOurs = sent.some((mark, nth) => possible.includes(nth) && isOnPlatform(mark, entry));
     if (byHand !== undefined && (!isFresh || entry?.grade === byHand.grade)) found.set(id, byHand);
     else if (isFresh && sheet !== undefined && entry?.grade !== undefined && !isOurs)
       found.set(id, { grade: entry.grade, maximum: sheet.maximum, decision });
@@ -125,9 +117,14 @@ export function exportOf(
   };
 }
 
+const commentIn = (entry: Entry): string => entry.comment?.replace(/\s+/g, ' ') ?? '';
+
 /** Which of these marks the platform's row may be. It shows no bonus, so there can be several. */
 function possibleMarkIndexes(entry: Entry, sent: readonly Mark[]): number[] {
-  const recorded = sent.filter((it) => isOnPlatform(it, entry) || isExcuseOnMoodle(it, entry));
+  // Moodle shows an excuse only in the comment.
+  const isExcuse = ({ grade, comment }: Mark) =>
+    grade === undefined && comment !== '' && commentIn(entry).includes(comment);
+  const recorded = sent.filter((it) => isOnPlatform(it, entry) || isExcuse(it));
   const quoted = recorded.filter(({ comment }) => commentIn(entry).includes(comment));
   const longest = Math.max(...quoted.map(({ comment }) => comment.length));
   const found = quoted.length === 0 ? recorded : quoted.filter(({ comment }) => comment.length === longest);
