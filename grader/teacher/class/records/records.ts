@@ -119,6 +119,8 @@ export interface ExportedRow {
   readonly byHand?: ByHand | undefined;
   /** The result of `decisionOf` at the last export. */
   readonly decision: string;
+  /** The grade that the last fresh roster showed, if any. Records from 1.0 lack it. */
+  readonly lastSeen?: string | undefined;
 }
 
 export interface ExportHistory {

@@ -140,14 +140,20 @@ test("Moodle's comment has the bonus that counts if it differs from the tests'",
   expect(String(rows).match(/Bonus points that count: \d+/g)).toEqual(['Bonus points that count: 9']);
 });
 
-test('the grade that Moodle still shows beside an excuse is ours, unless we never exported it', () => {
+test.each<[string, (string | undefined)[], string | undefined]>([
+  ['stays is ours', ['10', '10', '10'], undefined],
+  ['changes was given by hand', ['10', '15'], '15'],
+  ['goes back to one that we once exported was given by hand', ['10', '100'], '100'],
+  ['is cleared and entered again was given by hand', ['10', undefined, '10'], '10'],
+])('beside an excuse on Moodle, a grade that %s', (_, downloads, byHand) => {
   const run = exporter('moodle');
-  const grades = { a: noted('excused', 'Ill.') };
-  const showing = (grade: string, comment: string) => ({ a: { grade, comment: `Ill. ${comment}` } });
-  run({ a: 10 });
-  run(grades);
-  for (const comment of ['', 'Get well.']) expect(run(grades, showing('10', comment)).byHand).toEqual({});
-  expect(run(grades, showing('15', '')).byHand.a?.grade).toBe('15');
+  const excused = { a: noted('excused', 'Ill.'), b: 5 };
+  for (const grades of [{ a: 100 }, { a: 10 }, excused]) run(grades);
+  const found = downloads.map((grade, nth) => {
+    const a = { ...(grade !== undefined && { grade }), comment: 'Ill.' };
+    return run(excused, { a, b: { grade: '5', comment: `Remark ${nth}.` } }).byHand.a?.grade;
+  });
+  expect(found).toEqual([...downloads.slice(1).map(() => undefined), byHand]);
 });
 
 test('if nobody grades on Moodle, no series of exports, imports and downloads finds a grade by hand', () => {

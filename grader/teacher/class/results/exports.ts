@@ -35,8 +35,10 @@ export function gradesByHand(
   const { isFresh } = rosterStatus(submissions, history);
   const found = new Map<string, ByHand>();
   for (const { id, entry } of submissions) {
-    const { sent = [], possible = [], decision = decisionOf([]), byHand } = rows.get(id) ?? {};
-    const isOurs = sent.some((mark, nth) => possible.includes(nth) && isOnPlatform(mark, entry));
+    const { sent = [], possible = [], decision = decisionOf([]), byHand, lastSeen } = rows.get(id) ?? {};
+    // Moodle keeps the grade when an excuse is imported, so our grade can outlast the mark that it came with.
+    const isUnchanged = entry?.grade === lastSeen;
+    const isOurs = isUnchanged || sent.some((mark, nth) => possible.includes(nth) && isOnPlatform(mark, entry));
     if (byHand !== undefined && (!isFresh || entry?.grade === byHand.grade)) found.set(id, byHand);
     else if (isFresh && sheet !== undefined && entry?.grade !== undefined && !isOurs)
       found.set(id, { grade: entry.grade, maximum: sheet.maximum, decision });
@@ -98,6 +100,7 @@ export function exportOf(
       possible: [...new Set(mark === undefined ? possible : [...possible, place])],
       byHand: mark !== undefined && isOnPlatform(mark, entry) ? undefined : byHand.get(id),
       decision: decisions.get(id) ?? decisionOf([]),
+      lastSeen: isFresh ? entry.grade : rows.get(id)?.lastSeen,
     });
     if (mark === undefined) return [];
     const line = { ...mark, keys: entry.keys, comment: withAdditions(mark.comment, entry, sent) };
