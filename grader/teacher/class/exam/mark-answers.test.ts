@@ -111,7 +111,8 @@ test('a run that was not replayed earns no mark, and does not become a 0', () =>
 });
 
 test('new attempts change the hash only until there is a run', () => {
-  const [early, later] = [['wait'], ['wait', 'wait']];
+  const early = ['wait'];
+  const later = ['wait', 'wait'];
   expect(mark(tried(early)).hash).not.toBe(mark(tried(later)).hash);
   expect(mark(tried(early), tried(later)).hash).toBe(mark(tried(later)).hash);
   expect(mark(tried(early, ['crash s12'])).hash).toBe(mark(tried(later, ['crash s12'])).hash);
